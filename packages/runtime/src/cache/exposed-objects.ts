@@ -4,12 +4,32 @@
  */
 import type { KubeObject } from '../object/kube-object.ts';
 
-const exposed = new WeakSet<object>();
+/** With the stored status, where a controller of this process has written it. */
+const exposed = new WeakMap<object, object | undefined>();
 
 /** Marks `object`, and returns it. */
-export function markExposed<T extends object>(object: T): T {
-  if (!Object.isFrozen(object)) exposed.add(object);
+export function markExposed<T extends KubeObject>(object: T): T {
+  if (Object.isFrozen(object) || exposed.has(object)) return object;
+  exposed.set(object, detachStatus(object));
   return object;
+}
+
+/** `object` with the status that the server has sent, whatever user code has done to it since. */
+export function withStoredStatus<T extends KubeObject>(object: T): T {
+  const status = exposed.get(object);
+  return status === undefined ? object : { ...object, status };
+}
+
+/**
+ * Gives `object` a copy of its status, and returns the original, which a status writer may already refer to. A cache keeps the status
+ * entries of `managedFields` only if one of them is ours.
+ */
+function detachStatus(object: KubeObject & { status?: object }): object | undefined {
+  const { status, metadata } = object;
+  if (!isNested(status) || !metadata.managedFields?.some(({ subresource }) => subresource === 'status'))
+    return undefined;
+  object.status = copyOf(status);
+  return status;
 }
 
 /** Whether user code may have mutated `object`. */

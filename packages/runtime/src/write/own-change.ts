@@ -72,9 +72,6 @@ export function isOwnJsonPatch<T extends KubeObject>(
   after: T,
   operations: readonly JsonPatchOperation[],
 ): boolean {
-  // Only a mutator can have changed the spec in such a patch, and the reconcile does not know that.
-  const isOfOwners = operations.some(({ path }) => path === '/metadata/managedFields');
-  if (isOfOwners && before?.metadata.generation !== after.metadata.generation) return false;
   const lock = operations.find(({ path }) => path === '/metadata/resourceVersion');
   if (lock !== undefined && lock.op !== 'remove') return lock.value !== after.metadata.resourceVersion;
   const written = operations.filter(({ op }) => op !== 'test').map(({ path }) => fieldOfPointer(path));

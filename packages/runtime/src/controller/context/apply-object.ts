@@ -31,7 +31,6 @@ interface Reconcile extends Parent, Pick<ReconcileFacts, 'active'> {
   readonly groupChildren: GroupChildren | undefined;
   inventory(): InventoryWriter;
   beforeRelease(child: KubeObject): Promise<void> | undefined;
-  onSpecWritten(written: KubeObject): void;
 }
 
 interface Target extends Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>> {
@@ -148,7 +147,6 @@ export class ObjectApplier {
       supersedes: takesOver ? spec.earlier?.fieldManagers : undefined,
       ...(mayRead ? { admit: (present) => this.#reconcile.claim.admitUnowned(present) } : {}),
     });
-    if ('spec' in desired) this.#reconcile.onSpecWritten(object);
     if (!isSelf && undoneBy === undefined) this.#noteShared(desired, outcome);
     return object;
   }

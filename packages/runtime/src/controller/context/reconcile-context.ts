@@ -117,7 +117,6 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
       groupChildren: this.#groupChildren,
       inventory: () => this.#inventoryWriter(),
       beforeRelease: (child) => this.#beforeRelease(child),
-      onSpecWritten: (written) => this.#requeueForSpec(written),
     });
   }
 
@@ -247,7 +246,6 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const patched = await patchObject(this.#environment, kind, read, patch, write);
     this.#groupChildren?.afterWrite(kind, patched);
     this.#advice.onPatched(patched, patch, subresource);
-    if ('spec' in patch) this.#requeueForSpec(patched);
     return this.#copyOfResult(patched) as T;
   }
 
@@ -255,13 +253,6 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   #copyOfResult(object: KubeObject): KubeObject {
     this.#results.set(object.metadata.uid, object);
     return copyForAuthor(object);
-  }
-
-  /** The watch event of an own write triggers no reconcile, but this one began with the earlier spec. */
-  #requeueForSpec(written: KubeObject): void {
-    const { uid, generation } = this.#object.metadata;
-    if (written.metadata.uid !== uid || written.metadata.generation === generation) return;
-    this.#environment.queue.add(keyTextOf(written), { trigger: { reason: 'updated' } });
   }
 
   async delete(kind: AnyKind, name: string, options: DeleteOptions = {}): Promise<void> {

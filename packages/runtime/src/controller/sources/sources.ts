@@ -3,18 +3,19 @@
  *
  * Each declared kind has an informer. A change of a primary enqueues the primary, a change of an owned object enqueues
  * its owner, and a change of a watched object enqueues what the author's map function returns. A reconcile's own writes
- * do not enqueue its key again.
+ * do not enqueue its key again, unless they change its spec.
  *
  * A standby replica fills its queue, too, so that its work is ready when it becomes the leader.
  */
 
+import { sameJson } from '@k8sop/builders/syntax';
 import type { Change, Informer, InformerState } from '../../cache/informer.ts';
 import type { InformerLease, InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import type { Clock } from '../../clock.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { Logger } from '../../logger.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
+import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
@@ -231,11 +232,11 @@ export class Sources {
           queue.forget(key); // a standby reconciles nothing, and each new leader looks for deselected objects anyway
           return;
         }
-        if (
-          key === runOf ||
-          !(awaitsFinalizer(change) || wentBack(change) || togglesPause(change) || predicate.test(change))
-        )
-          return;
+        const isTrigger =
+          key === runOf
+            ? changesSpec(change)
+            : awaitsFinalizer(change) || wentBack(change) || togglesPause(change) || predicate.test(change);
+        if (!isTrigger) return;
         if (!informer.hasSynced && change.type !== 'deleted') {
           this.#firstListed.set(key, change.object);
           return;
@@ -416,6 +417,17 @@ function awaitsFinalizer(change: Change<KubeObject>): boolean {
   const ends = change.type === 'deleted' || deletionTimestamp !== undefined;
   const ended = change.type === 'updated' && change.previous.metadata.deletionTimestamp !== undefined;
   return ends && !ended && finalizers.length > 0;
+}
+
+/**
+ * The reconcile whose write has changed its own spec began with the earlier one. A mutator or a default can do that in any write. The
+ * generation alone proves nothing: it also counts a Deployment's annotations, and a status that is no subresource.
+ */
+function changesSpec(change: Change<KubeObject>): boolean {
+  if (change.type !== 'updated') return false;
+  const { previous, object } = change;
+  if (previous.metadata.generation === object.metadata.generation) return false;
+  return !sameJson(asJson(previous)['spec'], asJson(object)['spec']);
 }
 
 /** After a restore of etcd even a change of the status alone is reconciled: the controller's own writes were lost. */

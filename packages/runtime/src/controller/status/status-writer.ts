@@ -8,6 +8,7 @@
  */
 
 import { sameJson } from '@k8sop/builders/syntax';
+import { withStoredStatus } from '../../cache/exposed-objects.ts';
 import { withoutFields } from '../../write/field-conflicts.ts';
 import { appliedFields, type FieldSet } from '../../write/field-set.ts';
 import type { ApplyRequest, FieldConflict, ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
@@ -76,8 +77,9 @@ export class StatusWriter<T extends KubeObject> {
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(options: StatusWriterOptions<T>) {
-    this.#options = options;
-    const { kind, object } = options;
+    const { kind } = options;
+    const object = withStoredStatus(options.object);
+    this.#options = { ...options, object };
     const { name = '', namespace, uid, resourceVersion = '' } = object.metadata;
     const metadata = {
       name,
@@ -189,7 +191,8 @@ export class StatusWriter<T extends KubeObject> {
   }
 
   /** Carries over from `object`, if that is a newer state of the reconciled object. */
-  #rebase(object: T | undefined): void {
+  #rebase(known: T | undefined): void {
+    const object = known && withStoredStatus(known);
     const { uid, resourceVersion } = this.#base.metadata;
     if (
       object === undefined ||

@@ -1,0 +1,71 @@
+/** What follows when a reconcile writes to the object that it reconciles. */
+import { Condition, Conditions, customResource, type HandlerContext, Operator } from '@k8sop/operator';
+import { Deployment } from '@k8sop/builders/kinds';
+import { Container, Deployment as DeploymentBuilder } from '@k8sop/builders';
+import { testOperator } from '@k8sop/operator/testing';
+import { Type } from 'typebox';
+import { expect, it, vi } from 'vitest';
+import { RunningOperator } from '../running-operator.ts';
+import { paths, TestCluster } from '../test-cluster.ts';
+
+const Backup = customResource({
+  group: 'example.com',
+  version: 'v1',
+  kind: 'Backup',
+  spec: Type.Object({ image: Type.String() }),
+  status: Type.Object({ conditions: Type.Optional(Conditions()) }),
+});
+type Ctx = HandlerContext<typeof Backup>;
+const nightly = Backup.manifest('nightly', { spec: { image: 'backup:1' } });
+const labels = { seen: 'yes' };
+
+it.for<[string, (ctx: Ctx) => Promise<unknown>]>([
+  ['a patch of a list', (ctx) => ctx.patch(ctx.resource, { metadata: { finalizers: ['example.com/hold'] } })],
+  ['a patch of a label', (ctx) => ctx.patch(ctx.resource, { metadata: { labels } })],
+  [
+    'an apply of a label',
+    (ctx) => ctx.apply({ apiVersion: Backup.apiVersion, kind: 'Backup', metadata: { name: ctx.name, labels } }),
+  ],
+])('reconciles the spec that a mutator changes during %s', async ([, write]) => {
+  const seen: string[] = [];
+  const operator = new Operator(Backup)
+    .mutate(Backup, { on: ['UPDATE'] }, ({ object }) => void (object.spec.image = 'backup:1.9'))
+    .uses(Backup, ['patch'])
+    .reconcile(async (ctx) => {
+      seen.push(ctx.resource.spec.image);
+      await write(ctx);
+    });
+  await using t = await testOperator(operator);
+  await t.apply(nightly);
+  await t.idle();
+  expect(seen).toEqual(['backup:1', 'backup:1.9']);
+});
+
+it("does not reconcile a Deployment for the generation that the handler's own annotation has raised", async () => {
+  let count = 0;
+  const operator = new Operator(Deployment).uses(Deployment, ['patch']).reconcile(async (ctx) => {
+    await ctx.patch(ctx.resource, { metadata: { annotations: { count: String(++count) } } });
+  });
+  await using t = await testOperator(operator);
+  await t.apply(new DeploymentBuilder('web').container(new Container('app').image('web:1')));
+  await t.idle();
+  expect(count).toBe(1);
+});
+
+async function editInPlace(ctx: Ctx): Promise<void> {
+  const [ready] = (await ctx.get(Backup, ctx.name))?.status?.conditions ?? [];
+  if (ready === undefined) await ctx.setCondition(Condition.ready(false, 'Waiting'));
+  else await ctx.setCondition(Object.assign(ready, Condition.ready(true, 'Up')));
+}
+
+it('writes a condition that the handler has edited in the cached object, which production does not freeze', async () => {
+  vi.stubEnv('NODE_ENV', 'production');
+  await using cluster = await TestCluster.start();
+  await cluster.create(paths.crds, Backup.crd().toJSON());
+  const backups = '/apis/example.com/v1/namespaces/default/backups';
+  await cluster.create(backups, nightly);
+  const operator = new Operator(Backup).requeueAfter('20ms').probes(false).reconcile(editInPlace);
+  await using _running = await RunningOperator.start(cluster, operator);
+  const stored = await cluster.until(backups, (all) => JSON.stringify(all.get('nightly')).includes('"Up"'));
+  expect(stored.get('nightly')?.['status']).toMatchObject({ conditions: [{ type: 'Ready', status: 'True' }] });
+});
