@@ -231,7 +231,7 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'clock rates are ignored',
     rule: 'length of a lease',
-    within: 'renewLease',
+    within: 'leaseDurationMs',
     find: '(promiseMs * (1 - clockRateError)) / (1 + clockRateError) - leaseMarginMs',
     replace: 'promiseMs - leaseMarginMs + 0 * clockRateError',
     test: [holes, 'the lease is the vote promise minus clock error and margin'],
@@ -239,7 +239,7 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'the margin is ignored',
     rule: 'length of a lease',
-    within: 'renewLease',
+    within: 'leaseDurationMs',
     find: '- leaseMarginMs;',
     replace: '- 0 * leaseMarginMs;',
     test: [holes, 'the lease is the vote promise minus clock error and margin'],

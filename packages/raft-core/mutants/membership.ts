@@ -239,9 +239,9 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'timing doubles beyond its cap',
     rule: 'slow machines',
-    within: 'rules',
-    find: 'capMs: 1000',
-    replace: 'capMs: 10_000',
+    within: 'timeoutCapMs',
+    find: '1000',
+    replace: '10_000',
     test: ['test/paper/adaptive-timing.test.ts', 'doubles up to one second'],
   },
 ];

@@ -6,6 +6,7 @@ import { membershipMutants } from './membership.ts';
 import type { Mutant } from './mutant.ts';
 import { orderingMutants } from './ordering.ts';
 import { replicationMutants } from './replication.ts';
+import { stallMutants } from './stalls.ts';
 
 export const mutants: readonly Mutant[] = [
   ...orderingMutants,
@@ -13,5 +14,6 @@ export const mutants: readonly Mutant[] = [
   ...electionMutants,
   ...replicationMutants,
   ...membershipMutants,
+  ...stallMutants,
   ...driverMutants,
 ];

@@ -44,6 +44,7 @@ export {
   type PreVoteRequest,
   type PreVoteResponse,
   type SnapshotOffer,
+  type LapseReport,
   type LeaseEnded,
   type TimeoutNow,
   type VoteRequest,

@@ -71,6 +71,16 @@ export interface HeartbeatResponse extends Envelope {
   readonly round: number;
   /** How late the sender's worst tick since its last response was, in milliseconds. */
   readonly lateMs: number;
+  /** The sender's recent lapses, oldest first. Absent if there are none, and from earlier versions. */
+  readonly lapses?: readonly LapseReport[];
+}
+
+/** A lease that expired while the sender was the leader. */
+export interface LapseReport {
+  /** Milliseconds since the gap ended. */
+  readonly ageMs: number;
+  /** How long the lease would have had to last, in milliseconds. */
+  readonly gapMs: number;
 }
 
 export interface AppendRequest extends Envelope {

@@ -13,6 +13,7 @@ import {
   type EntryType,
   type Hello,
   isCount,
+  type LapseReport,
   type Message,
   messageClass,
   maxEntryBytes,
@@ -93,7 +94,10 @@ function controlBody(message: ControlMessage): NonNullable<MessageInitShape<type
         },
       };
     case 'heartbeatResponse':
-      return { case: 'heartbeatResponse', value: { round: BigInt(message.round), lateMs: message.lateMs } };
+      return {
+        case: 'heartbeatResponse',
+        value: { round: BigInt(message.round), lateMs: message.lateMs, lapses: [...(message.lapses ?? [])] },
+      };
     case 'timeoutNow':
       return { case: 'timeoutNow', value: { stopped: message.stopped } };
     case 'goodbye':
@@ -151,6 +155,7 @@ export function controlMessage({ term, frame }: wire.ControlFrame, ends: Ends): 
         ...head,
         round: count(frame.value.round, 'round'),
         lateMs: ms(frame.value.lateMs, 'late_ms'),
+        ...(frame.value.lapses.length === 0 ? {} : { lapses: frame.value.lapses.map(lapseOf) }),
       };
     case 'timeoutNow':
       return { type: frame.case, ...head, stopped: frame.value.stopped };
@@ -372,6 +377,10 @@ export function count(value: bigint, field: string): number {
 function ms(value: number, field: string): number {
   if (!(value >= 0 && value <= 86_400_000)) throw malformed(`${field} ${value} is not a duration`);
   return value;
+}
+
+function lapseOf({ ageMs, gapMs }: wire.Lapse): LapseReport {
+  return { ageMs: ms(ageMs, 'age_ms'), gapMs: ms(gapMs, 'gap_ms') };
 }
 
 function lastEntry(value: { lastIndex: bigint; lastTerm: bigint }): { lastIndex: number; lastTerm: number } {

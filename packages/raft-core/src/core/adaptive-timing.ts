@@ -5,19 +5,23 @@
  *
  * Slow networks: if responses take longer than a lease lasts, the leader stays elected but may not act. Its ticks
  * without a lease count as late.
+ *
+ * Stalls: a stall is only one late tick, but a lapse of the lease aborts all work under it. At the second lapse within
+ * ten minutes, the leader doubles the timeouts as often as the gap needs.
  */
-import { encodeTiming, type Timing } from '../entry.ts';
+import { encodeTiming, entryTypeCode, type Timing } from '../entry.ts';
+import { clusterLapses, timeoutCapMs } from './lapses.ts';
 import { appendOwn } from './log-append.ts';
-import { holdsLease, isRevoked } from './lease.ts';
+import { holdsLease, isRevoked, leaseDurationMs } from './lease.ts';
 import { isVotingId } from './peers.ts';
 import type { Progress } from './progress/progress.ts';
-import type { LeaderState } from './raft-state.ts';
+import { trace, type LeaderState } from './raft-state.ts';
 
 /**
- * Timeouts are halved after 30 windows of 60 s without lateness, and doubled up to 1,000 ms. A tick is late if it is
- * delayed by more than a heartbeat interval.
+ * Timeouts are halved after 30 windows of 60 s without lateness. A tick is late if it is delayed by
+ * more than a heartbeat interval.
  */
-const rules = { windowMs: 60_000, onTimeWindows: 30, capMs: 1000, minSamples: 100, latePerSample: 0.01 } as const;
+const rules = { windowMs: 60_000, onTimeWindows: 30, minSamples: 100, latePerSample: 0.01 } as const;
 
 /**
  * Records the lateness of one tick of a member. The window ends early once a voter has exceeded the allowance of a
@@ -48,9 +52,37 @@ export function tickAdaptiveTiming(state: LeaderState, lateMs: number): void {
     : state.leading.onTimeWindows >= rules.onTimeWindows
       ? halved(state)
       : undefined;
-  if (next === undefined || !state.options.adaptiveTiming || state.leading.transfer !== null) return;
+  if (next !== undefined && mayChangeTiming(state)) appendTiming(state, next);
+}
+
+/** Raises the timeouts if the lease has lapsed repeatedly, and at least once since the timing was set. */
+export function coverLapses(state: LeaderState): void {
+  const lapses = clusterLapses(state);
+  if (lapses.length < 2 || lapses.every(({ atMs }) => atMs <= state.timingSetMs)) return;
+  const gapMs = Math.max(...lapses.map((lapse) => lapse.gapMs));
+  const timing = covering(state, state.timing, gapMs);
+  if (timing === state.timing || !mayChangeTiming(state)) return;
+  trace(state, { type: 'timingRaised', gapMs, timing });
+  closeWindow(state); // its late ticks would double the timing again for the same cause
+  appendTiming(state, timing);
+}
+
+/** Doubles the timing until its lease covers the gap, which may begin just before a heartbeat, or up to the cap. */
+function covering(state: LeaderState, timing: Timing, gapMs: number): Timing {
+  if (leaseDurationMs(state, timing.electionTimeoutMs) >= gapMs + timing.heartbeatMs) return timing;
+  const next = doubled(timing);
+  return next === undefined ? timing : covering(state, next, gapMs);
+}
+
+/** A timing that is computed while another one waits in the log would overwrite it. */
+function mayChangeTiming({ options, leading, log, applied }: LeaderState): boolean {
+  const isPending = log.lastIndex > applied && log.hasType(entryTypeCode('timing'), applied + 1, log.lastIndex);
+  return options.adaptiveTiming && leading.transfer === null && !isPending;
+}
+
+function appendTiming(state: LeaderState, timing: Timing): void {
   state.leading.onTimeWindows = 0;
-  appendOwn(state, 'timing', encodeTiming(next));
+  appendOwn(state, 'timing', encodeTiming(timing));
 }
 
 /** True when a voter's 99th percentile was above a heartbeat; resets the window. */
@@ -69,7 +101,7 @@ function isLate(state: LeaderState, { id, sampleCount, lateCount }: Progress): b
 }
 
 function doubled(timing: Timing): Timing | undefined {
-  const electionTimeoutMs = Math.min(rules.capMs, timing.electionTimeoutMs * 2);
+  const electionTimeoutMs = Math.min(timeoutCapMs, timing.electionTimeoutMs * 2);
   if (electionTimeoutMs <= timing.electionTimeoutMs) return undefined;
   const factor = electionTimeoutMs / timing.electionTimeoutMs;
   return { electionTimeoutMs, heartbeatMs: Math.floor(timing.heartbeatMs * factor) };

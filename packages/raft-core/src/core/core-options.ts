@@ -62,7 +62,7 @@ export interface RaftCoreOptions {
   readonly trailingBytes?: number;
   /** Linearizable reads that may be pending concurrently; more are rejected with `RAFT_PROPOSAL_DROPPED`. Integer ≥ 1. @default 10000 */
   readonly maxPendingReads?: number;
-  /** Double timeouts cluster-wide when a voter's ticks run late, restore them when calm. @default true */
+  /** Double timeouts cluster-wide when a voter's ticks run late or the lease lapses repeatedly, restore them when calm. @default true */
   readonly adaptiveTiming?: boolean;
   /** Assert the invariants of `raft-state.ts` after each step; for tests and simulation. @default false */
   readonly checkState?: boolean;

@@ -3,6 +3,7 @@ import type { Entry } from '../entry.ts';
 import type { AppendRequest, Heartbeat, SnapshotOffer, TimeoutNow } from '../message.ts';
 import { followCommit } from './commit.ts';
 import { campaign, campaignByTransfer } from './election.ts';
+import { reportLapses } from './lapses.ts';
 import { appendForeign, truncateLog } from './log-append.ts';
 import { send } from './outbox.ts';
 import { heardLeader, voteDenialMs, releasePromise } from './vote-promise.ts';
@@ -34,7 +35,9 @@ export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
   state.successor = message.successor;
   followCommit(state, message.commit);
   const { id: from, term, lateMs } = state;
-  send(state, { type: 'heartbeatResponse', from, to: message.from, term, round: message.round, lateMs });
+  const response = { type: 'heartbeatResponse', from, to: message.from, term, round: message.round, lateMs } as const;
+  const lapses = reportLapses(state);
+  send(state, lapses.length === 0 ? response : { ...response, lapses });
   state.lateMs = 0;
 }
 

@@ -1,8 +1,9 @@
 /** A leader: heartbeats, acknowledgements, quorum check. */
 import type { AppendAccepted, AppendRejected, HeartbeatResponse } from '../message.ts';
-import { noteLateness, tickAdaptiveTiming } from './adaptive-timing.ts';
+import { coverLapses, noteLateness, tickAdaptiveTiming } from './adaptive-timing.ts';
 import { advanceCommit } from './commit.ts';
 import { noteCaughtUp } from './conf-change.ts';
+import { readLapses } from './lapses.ts';
 import { renewLease } from './lease.ts';
 import { beginTransfer, continueTransfer, tickTransfer } from './leadership-transfer.ts';
 import { bestSuccessor } from './peers.ts';
@@ -62,6 +63,7 @@ export function tickLeader(state: LeaderState, lateMs: number): void {
   }
   tickTransfer(state);
   if (state.role !== 'leader') return;
+  coverLapses(state);
   tickAdaptiveTiming(state, lateMs);
   if (state.leading.heartbeatElapsed >= state.heartbeatTicks) sendHeartbeats(state);
 }
@@ -82,6 +84,7 @@ function checkQuorum(state: LeaderState): boolean {
 
 function handleHeartbeatResponse(state: LeaderState, progress: Progress, message: HeartbeatResponse): void {
   noteLateness(state, progress, message.lateMs);
+  progress.lapses = readLapses(state, message.lapses);
   noteCaughtUp(state, progress);
   progress.commitKnowledge.acknowledged(message.round);
   continueTransfer(state);

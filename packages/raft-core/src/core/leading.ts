@@ -35,8 +35,12 @@ export interface Leading {
   /** By round, modulo `roundCapacity`. */
   readonly roundStartMs: Float64Array;
   readonly roundPromiseMs: Float64Array;
+  /** Start of the round that the lease rests on. */
+  leaseFromMs: number;
   leaseUntilMs: number;
   publishedLeaseMs: number;
+  /** Expiry of the last published lease that lapsed; 0: none. */
+  lapsedLeaseMs: number;
 
   transfer: Transfer | null;
   reads: PendingRead[];
@@ -61,8 +65,10 @@ export function createLeading(noopIndex: LogIndex, uncommittedBytes: number): Le
     round: 0,
     roundStartMs: new Float64Array(roundCapacity),
     roundPromiseMs: new Float64Array(roundCapacity),
+    leaseFromMs: 0,
     leaseUntilMs: 0,
     publishedLeaseMs: 0,
+    lapsedLeaseMs: 0,
     transfer: null,
     reads: [],
     readStates: [],

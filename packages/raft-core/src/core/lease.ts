@@ -39,14 +39,19 @@ export function quorumRound(state: LeaderState): number {
   return jointValue(state.voterIds, state.outgoingIds, (id) => ackedRound(state, id));
 }
 
+/** How long a lease lasts that rests on vote promises of `promiseMs`. */
+export function leaseDurationMs(state: RaftState, promiseMs: number): number {
+  const { clockRateError, leaseMarginMs } = state.options;
+  return (promiseMs * (1 - clockRateError)) / (1 + clockRateError) - leaseMarginMs;
+}
+
 /** Extends the lease after acknowledgements. It never shrinks; a revoked lease is not published (`takeLease`). */
 export function renewLease(state: LeaderState): void {
   const round = quorumRound(state);
   if (round === 0 || round <= state.leading.round - roundCapacity) return;
   const at = round % roundCapacity;
-  const { clockRateError, leaseMarginMs } = state.options;
-  const promiseMs = state.leading.roundPromiseMs[at] as number;
-  const heldMs = (promiseMs * (1 - clockRateError)) / (1 + clockRateError) - leaseMarginMs;
+  const heldMs = leaseDurationMs(state, state.leading.roundPromiseMs[at] as number);
+  state.leading.leaseFromMs = state.leading.roundStartMs[at] as number;
   state.leading.leaseUntilMs = Math.max(
     state.leading.leaseUntilMs,
     (state.leading.roundStartMs[at] as number) + heldMs,

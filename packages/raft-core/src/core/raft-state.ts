@@ -22,6 +22,7 @@ import type { Message, SnapshotOffer } from '../message.ts';
 import type { SnapshotRef } from '../snapshot.ts';
 import { resolveCoreOptions, type RaftCoreOptions, type ResolvedCoreOptions, type StoredLog } from './core-options.ts';
 import type { PersistToken } from './effect.ts';
+import type { Lapse, OpenLapse } from './lapse.ts';
 import type { Leading } from './leading.ts';
 import { LogTail } from './log/log-tail.ts';
 import { Prng } from './prng.ts';
@@ -48,6 +49,8 @@ export interface RaftState {
   heartbeatTicks: number;
   /** True once a timing entry or snapshot set the timing. */
   timingChanged: boolean;
+  /** When the timing was last set. */
+  timingSetMs: number;
 
   term: Term;
   vote: NodeId;
@@ -113,6 +116,9 @@ export interface RaftState {
   retryAtMs: number;
   /** Worst tick lateness since the last heartbeat response. */
   lateMs: number;
+  openLapse: OpenLapse | null;
+  /** The last lapses of this node's own leases, of any term; oldest first. */
+  lapses: readonly Lapse[];
 
   /** Exactly while this node is leader. */
   leading: Leading | null;
@@ -146,6 +152,7 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
     electionTicks: 0,
     heartbeatTicks: 0,
     timingChanged: base?.timing !== undefined && base.timing !== null,
+    timingSetMs: options.nowMs,
     term: stored.hardState.term,
     vote: stored.hardState.vote,
     promiseMs: stored.hardState.promiseMs,
@@ -183,6 +190,8 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
     successor: 0,
     retryAtMs: 0,
     lateMs: 0,
+    openLapse: null,
+    lapses: [],
     leading: null,
     revokedTerm: 0,
     stoppedTerm: 0,
@@ -212,6 +221,7 @@ export function setConfiguration(state: RaftState, configuration: Configuration,
 /** Makes a timing take effect. Existing vote promises keep their length. */
 export function setTiming(state: RaftState, timing: Timing): void {
   state.timing = timing;
+  state.timingSetMs = state.nowMs;
   state.electionTicks = Math.max(1, Math.ceil(timing.electionTimeoutMs / state.options.tickMs));
   state.heartbeatTicks = Math.max(1, Math.floor(timing.heartbeatMs / state.options.tickMs));
 }

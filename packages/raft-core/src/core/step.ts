@@ -8,6 +8,7 @@ import { campaign, countOwnVote } from './election.ts';
 import type { PersistToken } from './effect.ts';
 import type { RaftEvent } from './event.ts';
 import { tickFollower } from './follower.ts';
+import { closeLapse, openLapse } from './lapses.ts';
 import { renewLease } from './lease.ts';
 import { peerLost, tickLeader } from './leader.ts';
 import { beginTransfer, continueTransfer } from './leadership-transfer.ts';
@@ -23,6 +24,13 @@ import { entriesProblem } from './validate-message.ts';
 
 /** Applies one event. `state.nowMs` is the time of the event already. */
 export function step(state: RaftState, event: RaftEvent): void {
+  openLapse(state);
+  dispatchEvent(state, event);
+  if (event.type === 'message') state.openLapse?.heard.add(event.message.from);
+  closeLapse(state);
+}
+
+function dispatchEvent(state: RaftState, event: RaftEvent): void {
   switch (event.type) {
     case 'tick':
       tick(state, event.lateMs);

@@ -27,6 +27,10 @@ export type CoreTrace =
     }
   | { readonly type: 'revoke'; readonly term: Term; readonly reason: string }
   | { readonly type: 'lease'; readonly term: Term; readonly validUntilMs: number }
+  /** A lease expired without being revoked. It would have had to last `gapMs`. */
+  | { readonly type: 'lapse'; readonly term: Term; readonly gapMs: number }
+  /** The leader proposes this timing, because the lease has lapsed repeatedly. */
+  | { readonly type: 'timingRaised'; readonly gapMs: number; readonly timing: Timing }
   | { readonly type: 'configuration'; readonly index: LogIndex; readonly configuration: Configuration }
   | { readonly type: 'timing'; readonly index: LogIndex; readonly timing: Timing }
   | { readonly type: 'truncate'; readonly from: LogIndex; readonly lastIndex: LogIndex }

@@ -2,7 +2,7 @@
 import { configurationProblem, decodeConfiguration } from '../configuration.ts';
 import { decodeTiming, entryTypes, maxEntryBytes, type Entry } from '../entry.ts';
 import { isCount, isNodeId } from '../ids.ts';
-import { isMessageType, type AppendRequest, type Message } from '../message.ts';
+import { isMessageType, type AppendRequest, type LapseReport, type Message } from '../message.ts';
 import type { SnapshotRef } from '../snapshot.ts';
 
 /** Longest vote promise a message may ask for: ten minutes. */
@@ -41,7 +41,9 @@ export function messageProblem(message: Message): string | undefined {
     case 'appendRejected':
       return rejectionProblem(message);
     case 'heartbeatResponse':
-      return countsProblem({ round: message.round }) ?? millisecondsProblem(message.lateMs);
+      return (
+        countsProblem({ round: message.round }) ?? millisecondsProblem(message.lateMs) ?? lapsesProblem(message.lapses)
+      );
     case 'preVoteResponse':
       return (
         countsProblem({ commit: message.commit, commitTerm: message.commitTerm }) ??
@@ -113,6 +115,11 @@ function snapshotProblem(snapshot: SnapshotRef, term: number): string | undefine
   if (index === 0 || snapshot.term === 0) return 'a snapshot needs the index and term of its last entry';
   if (snapshot.term > term) return `snapshot term ${snapshot.term} is above the sender's ${term}`;
   return configurationProblem(snapshot.configuration);
+}
+
+function lapsesProblem(lapses: readonly LapseReport[] = []): string | undefined {
+  const durations = lapses.flatMap(({ ageMs, gapMs }) => [ageMs, gapMs]);
+  return durations.map(millisecondsProblem).find((problem) => problem !== undefined);
 }
 
 function countsProblem(counts: Readonly<Record<string, number>>): string | undefined {

@@ -89,6 +89,10 @@ export function describeTrace(event: CoreTrace | DriverTrace): string {
       return `revokes t${event.term}: ${event.reason}`;
     case 'lease':
       return `holds a lease t${event.term} until ${ms(event.validUntilMs)}`;
+    case 'lapse':
+      return `lease t${event.term} lapsed in a gap of ${ms(event.gapMs)}`;
+    case 'timingRaised':
+      return `raises the election timeout to ${ms(event.timing.electionTimeoutMs)} for a gap of ${ms(event.gapMs)}`;
     case 'configuration':
       return `configuration i${event.index} ${describeConfiguration(event.configuration)}`;
     case 'timing':

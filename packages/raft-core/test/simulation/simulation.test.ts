@@ -23,7 +23,7 @@ async function traceHash(run: Run, seed: number, ticks: number): Promise<string>
 describe('simulation of bare cores', () => {
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overCores, 7, 1000)).toBe(
-      '4f7bfe3dc37f370cbf00ca84206483e3d7a9ae20933b2e8a82876ff2e6e6ed1b',
+      '4c47f921b73cd7fb9c3d544b7ab991b044067e19ca8c8139333db57e86847a0c',
     );
   });
 
@@ -35,7 +35,7 @@ describe('simulation of bare cores', () => {
 describe('simulation of drivers', () => {
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overDrivers, 7, 1000)).toBe(
-      '14984eb4978700ba5e721ea15b681617d55bf42d59dc0357f41970cdc2af8625',
+      'ad1f5d49cd7079dc6baa120e444c327616c1250a07f208278997c22f4291984d',
     );
   });
 });

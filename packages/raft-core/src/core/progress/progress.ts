@@ -8,6 +8,7 @@
  * Always `match < next`. In `probe`, `next` is the first index of the next append.
  */
 import type { LogIndex, NodeId } from '../../ids.ts';
+import type { Lapse } from '../lapse.ts';
 import { CommitKnowledge } from './commit-knowledge.ts';
 import type { Inflights } from './inflights.ts';
 
@@ -41,6 +42,8 @@ export class Progress {
   /** Tick lateness in the current window: all samples, and the late ones. */
   sampleCount = 0;
   lateCount = 0;
+  /** The lapses that the peer last reported. */
+  lapses: readonly Lapse[] = [];
 
   constructor(member: { readonly id: NodeId; readonly uuid: string }, next: LogIndex, inflights: Inflights) {
     this.id = member.id;

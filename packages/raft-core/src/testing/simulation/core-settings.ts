@@ -14,6 +14,8 @@ export function coreSettings({
     seed: world.seed * 64 + epoch,
     electionTimeoutMs,
     heartbeatMs: electionTimeoutMs === 150 ? 30 : 40,
+    // Raised timeouts make elections rare, so runs without short stalls keep their timing.
+    adaptiveTiming: world.profile.nemeses.includes('shortStall'),
     checkState: world.checkState,
     trailingEntries: Math.min(trailingEntries, snapshotEntries),
     maxInflightMessages,

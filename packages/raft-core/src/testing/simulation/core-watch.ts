@@ -207,6 +207,7 @@ export class CoreWatch {
 function situationOf(event: CoreTrace | DriverTrace): CoverageName | undefined {
   const removed = 'reason' in event && event.reason === 'is no longer a voter';
   if (event.type === 'truncate') return 'truncation';
+  if (event.type === 'timingRaised') return 'timingRaised';
   if (event.type === 'suspect' && event.promiseLeftMs > 0) return 'h2SuspectKeepsPromise';
   if (event.type === 'role' && removed) return 'leaderRemoved';
   return event.type === 'revoke' && removed ? 'h12RemovedLeaderRevokes' : undefined;

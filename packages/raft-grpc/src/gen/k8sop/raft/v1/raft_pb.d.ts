@@ -362,6 +362,13 @@ export declare type HeartbeatResponse = Message<"k8sop.raft.v1.HeartbeatResponse
    * @generated from field: double late_ms = 2;
    */
   lateMs: number;
+
+  /**
+   * The sender's recent lapses, oldest first. Earlier versions neither send nor read them.
+   *
+   * @generated from field: repeated k8sop.raft.v1.Lapse lapses = 3;
+   */
+  lapses: Lapse[];
 };
 
 /**
@@ -369,6 +376,29 @@ export declare type HeartbeatResponse = Message<"k8sop.raft.v1.HeartbeatResponse
  * Use `create(HeartbeatResponseSchema)` to create a new message.
  */
 export declare const HeartbeatResponseSchema: GenMessage<HeartbeatResponse>;
+
+/**
+ * A lease that expired while the sender was the leader.
+ *
+ * @generated from message k8sop.raft.v1.Lapse
+ */
+export declare type Lapse = Message<"k8sop.raft.v1.Lapse"> & {
+  /**
+   * @generated from field: double age_ms = 1;
+   */
+  ageMs: number;
+
+  /**
+   * @generated from field: double gap_ms = 2;
+   */
+  gapMs: number;
+};
+
+/**
+ * Describes the message k8sop.raft.v1.Lapse.
+ * Use `create(LapseSchema)` to create a new message.
+ */
+export declare const LapseSchema: GenMessage<Lapse>;
 
 /**
  * @generated from message k8sop.raft.v1.TimeoutNow

@@ -16,7 +16,7 @@ import { enumDesc, fileDesc, messageDesc, serviceDesc, tsEnum } from "@bufbuild/
  * Describes the file k8sop/raft/v1/raft.proto.
  */
 export const file_k8sop_raft_v1_raft = /*@__PURE__*/
-  fileDesc("ChhrOHNvcC9yYWZ0L3YxL3JhZnQucHJvdG8SDWs4c29wLnJhZnQudjEi3gEKBUhlbGxvEhQKDHByb3RvY29sX21pbhgBIAEoDRIUCgxwcm90b2NvbF9tYXgYAiABKA0SEgoKY2x1c3Rlcl9pZBgDIAEoCRISCgpnZW5lcmF0aW9uGAQgASgEEgoKAmlkGAUgASgEEgwKBHV1aWQYBiABKAkSEwoLc3RhcnRfY291bnQYByABKAQSDwoHYm9vdF9pZBgIIAEoCRISCgpwcm9taXNlX21zGAkgASgNEi0KCWFkZHJlc3NlcxgKIAMoCzIaLms4c29wLnJhZnQudjEuTm9kZUFkZHJlc3MiNQoLTm9kZUFkZHJlc3MSCgoCaWQYASABKAQSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgNIqwECgxDb250cm9sRnJhbWUSDAoEdGVybRgBIAEoBBIlCgVoZWxsbxgCIAEoCzIULms4c29wLnJhZnQudjEuSGVsbG9IABI5ChBwcmVfdm90ZV9yZXF1ZXN0GAMgASgLMh0uazhzb3AucmFmdC52MS5QcmVWb3RlUmVxdWVzdEgAEjsKEXByZV92b3RlX3Jlc3BvbnNlGAQgASgLMh4uazhzb3AucmFmdC52MS5QcmVWb3RlUmVzcG9uc2VIABIyCgx2b3RlX3JlcXVlc3QYBSABKAsyGi5rOHNvcC5yYWZ0LnYxLlZvdGVSZXF1ZXN0SAASNAoNdm90ZV9yZXNwb25zZRgGIAEoCzIbLms4c29wLnJhZnQudjEuVm90ZVJlc3BvbnNlSAASLQoJaGVhcnRiZWF0GAcgASgLMhguazhzb3AucmFmdC52MS5IZWFydGJlYXRIABI+ChJoZWFydGJlYXRfcmVzcG9uc2UYCCABKAsyIC5rOHNvcC5yYWZ0LnYxLkhlYXJ0YmVhdFJlc3BvbnNlSAASMAoLdGltZW91dF9ub3cYCSABKAsyGS5rOHNvcC5yYWZ0LnYxLlRpbWVvdXROb3dIABIpCgdnb29kYnllGAogASgLMhYuazhzb3AucmFmdC52MS5Hb29kYnllSAASMAoLbGVhc2VfZW5kZWQYCyABKAsyGS5rOHNvcC5yYWZ0LnYxLkxlYXNlRW5kZWRIAEIHCgVmcmFtZSJcCg5QcmVWb3RlUmVxdWVzdBISCgpsYXN0X2luZGV4GAEgASgEEhEKCWxhc3RfdGVybRgCIAEoBBIOCgZjb21taXQYAyABKAQSEwoLY29tbWl0X3Rlcm0YBCABKAQiXQoPUHJlVm90ZVJlc3BvbnNlEg8KB2dyYW50ZWQYASABKAgSFAoMcmVtYWluaW5nX21zGAIgASgBEg4KBmNvbW1pdBgDIAEoBBITCgtjb21taXRfdGVybRgEIAEoBCJGCgtWb3RlUmVxdWVzdBISCgpsYXN0X2luZGV4GAEgASgEEhEKCWxhc3RfdGVybRgCIAEoBBIQCgh0cmFuc2ZlchgDIAEoCCI1CgxWb3RlUmVzcG9uc2USDwoHZ3JhbnRlZBgBIAEoCBIUCgxyZW1haW5pbmdfbXMYAiABKAEiUQoJSGVhcnRiZWF0Eg4KBmNvbW1pdBgBIAEoBBINCgVyb3VuZBgCIAEoBBISCgpwcm9taXNlX21zGAMgASgBEhEKCXN1Y2Nlc3NvchgEIAEoBCIzChFIZWFydGJlYXRSZXNwb25zZRINCgVyb3VuZBgBIAEoBBIPCgdsYXRlX21zGAIgASgBIh0KClRpbWVvdXROb3cSDwoHc3RvcHBlZBgBIAEoCCIJCgdHb29kYnllIiAKCkxlYXNlRW5kZWQSEgoKZW5kZWRfdGVybRgBIAEoBCLkAQoOUmVwbGljYXRlRnJhbWUSDAoEdGVybRgBIAEoBBIlCgVoZWxsbxgCIAEoCzIULms4c29wLnJhZnQudjEuSGVsbG9IABIuCgZhcHBlbmQYAyABKAsyHC5rOHNvcC5yYWZ0LnYxLkFwcGVuZFJlcXVlc3RIABIxCghhY2NlcHRlZBgEIAEoCzIdLms4c29wLnJhZnQudjEuQXBwZW5kQWNjZXB0ZWRIABIxCghyZWplY3RlZBgFIAEoCzIdLms4c29wLnJhZnQudjEuQXBwZW5kUmVqZWN0ZWRIAEIHCgVmcmFtZSJLCgVFbnRyeRIMCgR0ZXJtGAEgASgEEiYKBHR5cGUYAiABKA4yGC5rOHNvcC5yYWZ0LnYxLkVudHJ5VHlwZRIMCgRkYXRhGAMgASgMIpABCg1BcHBlbmRSZXF1ZXN0EhIKCnByZXZfaW5kZXgYASABKAQSEQoJcHJldl90ZXJtGAIgASgEEiUKB2VudHJpZXMYAyADKAsyFC5rOHNvcC5yYWZ0LnYxLkVudHJ5Eg4KBmNvbW1pdBgEIAEoBBINCgVyb3VuZBgFIAEoBBISCgpwcm9taXNlX21zGAYgASgBIjQKDkFwcGVuZEFjY2VwdGVkEhMKC21hdGNoX2luZGV4GAEgASgEEg0KBXJvdW5kGAIgASgEIl4KDkFwcGVuZFJlamVjdGVkEhYKDnJlamVjdGVkX2luZGV4GAEgASgEEhIKCmhpbnRfaW5kZXgYAiABKAQSEQoJaGludF90ZXJtGAMgASgEEg0KBXJvdW5kGAQgASgEIjsKBlRpbWluZxIbChNlbGVjdGlvbl90aW1lb3V0X21zGAEgASgNEhQKDGhlYXJ0YmVhdF9tcxgCIAEoDSKOAQoLU25hcHNob3RSZWYSDQoFaW5kZXgYASABKAQSDAoEdGVybRgCIAEoBBIVCg1jb25maWd1cmF0aW9uGAMgASgMEiUKBnRpbWluZxgEIAEoCzIVLms4c29wLnJhZnQudjEuVGltaW5nEhIKCnNpemVfYnl0ZXMYBSABKAQSEAoIY2hlY2tzdW0YBiABKA0ibgoNU25hcHNob3RPZmZlchIMCgR0ZXJtGAEgASgEEiwKCHNuYXBzaG90GAIgASgLMhouazhzb3AucmFmdC52MS5TbmFwc2hvdFJlZhINCgVyb3VuZBgDIAEoBBISCgpwcm9taXNlX21zGAQgASgBIi0KDVNuYXBzaG90Q2h1bmsSDgoGb2Zmc2V0GAEgASgEEgwKBGRhdGEYAiABKAwinQEKDVNuYXBzaG90RnJhbWUSJQoFaGVsbG8YASABKAsyFC5rOHNvcC5yYWZ0LnYxLkhlbGxvSAASLQoFb2ZmZXIYAiABKAsyHC5rOHNvcC5yYWZ0LnYxLlNuYXBzaG90T2ZmZXJIABItCgVjaHVuaxgDIAEoCzIcLms4c29wLnJhZnQudjEuU25hcHNob3RDaHVua0gAQgcKBWZyYW1lInEKEFNuYXBzaG90UHJvZ3Jlc3MSJQoFaGVsbG8YASABKAsyFC5rOHNvcC5yYWZ0LnYxLkhlbGxvSAASGAoOcmVjZWl2ZWRfYnl0ZXMYAiABKARIABITCglpbnN0YWxsZWQYAyABKAhIAEIHCgVmcmFtZSI+Cg9JZGVudGlmeVJlcXVlc3QSKwoHYWRkcmVzcxgBIAEoCzIaLms4c29wLnJhZnQudjEuTm9kZUFkZHJlc3Mi6wEKEElkZW50aWZ5UmVzcG9uc2USIwoFaGVsbG8YASABKAsyFC5rOHNvcC5yYWZ0LnYxLkhlbGxvEg0KBWVtcHR5GAIgASgIEgwKBHRlcm0YAyABKAQSEQoJbGVhZGVyX2lkGAQgASgEEhoKEmxlYWRlcl9zZWVuX21zX2FnbxgFIAEoARISCgpsYXN0X2luZGV4GAYgASgEEg4KBmNvbW1pdBgHIAEoBBItCgplbGVjdG9yYXRlGAggASgLMhkuazhzb3AucmFmdC52MS5FbGVjdG9yYXRlEhMKC2Nhbm5vdF93b3JrGAkgASgIIj8KCkVsZWN0b3JhdGUSDgoGdm90ZXJzGAEgAygEEhAKCG91dGdvaW5nGAIgAygEEg8KB3NldHRsZWQYAyABKAgidwoLSm9pblJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIKCgJpZBgCIAEoBBIMCgR1dWlkGAMgASgJEg0KBWxlYXZlGAQgASgIEisKB2FkZHJlc3MYBSABKAsyGi5rOHNvcC5yYWZ0LnYxLk5vZGVBZGRyZXNzIuoCCgxKb2luUmVzcG9uc2USNAoGam9pbmVkGAEgASgLMiIuazhzb3AucmFmdC52MS5Kb2luUmVzcG9uc2UuSm9pbmVkSAASOwoKbm90X2xlYWRlchgCIAEoCzIlLms4c29wLnJhZnQudjEuSm9pblJlc3BvbnNlLk5vdExlYWRlckgAEjYKB3JlZnVzZWQYAyABKAsyIy5rOHNvcC5yYWZ0LnYxLkpvaW5SZXNwb25zZS5SZWZ1c2VkSAASMAoEbGVmdBgEIAEoCzIgLms4c29wLnJhZnQudjEuSm9pblJlc3BvbnNlLkxlZnRIABowCgZKb2luZWQSEgoKY2x1c3Rlcl9pZBgBIAEoCRISCgpnZW5lcmF0aW9uGAIgASgEGh4KCU5vdExlYWRlchIRCglsZWFkZXJfaWQYASABKAQaGQoHUmVmdXNlZBIOCgZyZWFzb24YASABKAkaBgoETGVmdEIICgZhbnN3ZXIqigEKCUVudHJ5VHlwZRIaChZFTlRSWV9UWVBFX1VOU1BFQ0lGSUVEEAASFAoQRU5UUllfVFlQRV9FTVBUWRABEhYKEkVOVFJZX1RZUEVfQ09NTUFORBACEhwKGEVOVFJZX1RZUEVfQ09ORklHVVJBVElPThADEhUKEUVOVFJZX1RZUEVfVElNSU5HEAQyggMKC1JhZnRTZXJ2aWNlEkcKB0NvbnRyb2wSGy5rOHNvcC5yYWZ0LnYxLkNvbnRyb2xGcmFtZRobLms4c29wLnJhZnQudjEuQ29udHJvbEZyYW1lKAEwARJNCglSZXBsaWNhdGUSHS5rOHNvcC5yYWZ0LnYxLlJlcGxpY2F0ZUZyYW1lGh0uazhzb3AucmFmdC52MS5SZXBsaWNhdGVGcmFtZSgBMAESTQoIU25hcHNob3QSHC5rOHNvcC5yYWZ0LnYxLlNuYXBzaG90RnJhbWUaHy5rOHNvcC5yYWZ0LnYxLlNuYXBzaG90UHJvZ3Jlc3MoATABEksKCElkZW50aWZ5Eh4uazhzb3AucmFmdC52MS5JZGVudGlmeVJlcXVlc3QaHy5rOHNvcC5yYWZ0LnYxLklkZW50aWZ5UmVzcG9uc2USPwoESm9pbhIaLms4c29wLnJhZnQudjEuSm9pblJlcXVlc3QaGy5rOHNvcC5yYWZ0LnYxLkpvaW5SZXNwb25zZWIGcHJvdG8z");
+  fileDesc("ChhrOHNvcC9yYWZ0L3YxL3JhZnQucHJvdG8SDWs4c29wLnJhZnQudjEi3gEKBUhlbGxvEhQKDHByb3RvY29sX21pbhgBIAEoDRIUCgxwcm90b2NvbF9tYXgYAiABKA0SEgoKY2x1c3Rlcl9pZBgDIAEoCRISCgpnZW5lcmF0aW9uGAQgASgEEgoKAmlkGAUgASgEEgwKBHV1aWQYBiABKAkSEwoLc3RhcnRfY291bnQYByABKAQSDwoHYm9vdF9pZBgIIAEoCRISCgpwcm9taXNlX21zGAkgASgNEi0KCWFkZHJlc3NlcxgKIAMoCzIaLms4c29wLnJhZnQudjEuTm9kZUFkZHJlc3MiNQoLTm9kZUFkZHJlc3MSCgoCaWQYASABKAQSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgNIqwECgxDb250cm9sRnJhbWUSDAoEdGVybRgBIAEoBBIlCgVoZWxsbxgCIAEoCzIULms4c29wLnJhZnQudjEuSGVsbG9IABI5ChBwcmVfdm90ZV9yZXF1ZXN0GAMgASgLMh0uazhzb3AucmFmdC52MS5QcmVWb3RlUmVxdWVzdEgAEjsKEXByZV92b3RlX3Jlc3BvbnNlGAQgASgLMh4uazhzb3AucmFmdC52MS5QcmVWb3RlUmVzcG9uc2VIABIyCgx2b3RlX3JlcXVlc3QYBSABKAsyGi5rOHNvcC5yYWZ0LnYxLlZvdGVSZXF1ZXN0SAASNAoNdm90ZV9yZXNwb25zZRgGIAEoCzIbLms4c29wLnJhZnQudjEuVm90ZVJlc3BvbnNlSAASLQoJaGVhcnRiZWF0GAcgASgLMhguazhzb3AucmFmdC52MS5IZWFydGJlYXRIABI+ChJoZWFydGJlYXRfcmVzcG9uc2UYCCABKAsyIC5rOHNvcC5yYWZ0LnYxLkhlYXJ0YmVhdFJlc3BvbnNlSAASMAoLdGltZW91dF9ub3cYCSABKAsyGS5rOHNvcC5yYWZ0LnYxLlRpbWVvdXROb3dIABIpCgdnb29kYnllGAogASgLMhYuazhzb3AucmFmdC52MS5Hb29kYnllSAASMAoLbGVhc2VfZW5kZWQYCyABKAsyGS5rOHNvcC5yYWZ0LnYxLkxlYXNlRW5kZWRIAEIHCgVmcmFtZSJcCg5QcmVWb3RlUmVxdWVzdBISCgpsYXN0X2luZGV4GAEgASgEEhEKCWxhc3RfdGVybRgCIAEoBBIOCgZjb21taXQYAyABKAQSEwoLY29tbWl0X3Rlcm0YBCABKAQiXQoPUHJlVm90ZVJlc3BvbnNlEg8KB2dyYW50ZWQYASABKAgSFAoMcmVtYWluaW5nX21zGAIgASgBEg4KBmNvbW1pdBgDIAEoBBITCgtjb21taXRfdGVybRgEIAEoBCJGCgtWb3RlUmVxdWVzdBISCgpsYXN0X2luZGV4GAEgASgEEhEKCWxhc3RfdGVybRgCIAEoBBIQCgh0cmFuc2ZlchgDIAEoCCI1CgxWb3RlUmVzcG9uc2USDwoHZ3JhbnRlZBgBIAEoCBIUCgxyZW1haW5pbmdfbXMYAiABKAEiUQoJSGVhcnRiZWF0Eg4KBmNvbW1pdBgBIAEoBBINCgVyb3VuZBgCIAEoBBISCgpwcm9taXNlX21zGAMgASgBEhEKCXN1Y2Nlc3NvchgEIAEoBCJZChFIZWFydGJlYXRSZXNwb25zZRINCgVyb3VuZBgBIAEoBBIPCgdsYXRlX21zGAIgASgBEiQKBmxhcHNlcxgDIAMoCzIULms4c29wLnJhZnQudjEuTGFwc2UiJwoFTGFwc2USDgoGYWdlX21zGAEgASgBEg4KBmdhcF9tcxgCIAEoASIdCgpUaW1lb3V0Tm93Eg8KB3N0b3BwZWQYASABKAgiCQoHR29vZGJ5ZSIgCgpMZWFzZUVuZGVkEhIKCmVuZGVkX3Rlcm0YASABKAQi5AEKDlJlcGxpY2F0ZUZyYW1lEgwKBHRlcm0YASABKAQSJQoFaGVsbG8YAiABKAsyFC5rOHNvcC5yYWZ0LnYxLkhlbGxvSAASLgoGYXBwZW5kGAMgASgLMhwuazhzb3AucmFmdC52MS5BcHBlbmRSZXF1ZXN0SAASMQoIYWNjZXB0ZWQYBCABKAsyHS5rOHNvcC5yYWZ0LnYxLkFwcGVuZEFjY2VwdGVkSAASMQoIcmVqZWN0ZWQYBSABKAsyHS5rOHNvcC5yYWZ0LnYxLkFwcGVuZFJlamVjdGVkSABCBwoFZnJhbWUiSwoFRW50cnkSDAoEdGVybRgBIAEoBBImCgR0eXBlGAIgASgOMhguazhzb3AucmFmdC52MS5FbnRyeVR5cGUSDAoEZGF0YRgDIAEoDCKQAQoNQXBwZW5kUmVxdWVzdBISCgpwcmV2X2luZGV4GAEgASgEEhEKCXByZXZfdGVybRgCIAEoBBIlCgdlbnRyaWVzGAMgAygLMhQuazhzb3AucmFmdC52MS5FbnRyeRIOCgZjb21taXQYBCABKAQSDQoFcm91bmQYBSABKAQSEgoKcHJvbWlzZV9tcxgGIAEoASI0Cg5BcHBlbmRBY2NlcHRlZBITCgttYXRjaF9pbmRleBgBIAEoBBINCgVyb3VuZBgCIAEoBCJeCg5BcHBlbmRSZWplY3RlZBIWCg5yZWplY3RlZF9pbmRleBgBIAEoBBISCgpoaW50X2luZGV4GAIgASgEEhEKCWhpbnRfdGVybRgDIAEoBBINCgVyb3VuZBgEIAEoBCI7CgZUaW1pbmcSGwoTZWxlY3Rpb25fdGltZW91dF9tcxgBIAEoDRIUCgxoZWFydGJlYXRfbXMYAiABKA0ijgEKC1NuYXBzaG90UmVmEg0KBWluZGV4GAEgASgEEgwKBHRlcm0YAiABKAQSFQoNY29uZmlndXJhdGlvbhgDIAEoDBIlCgZ0aW1pbmcYBCABKAsyFS5rOHNvcC5yYWZ0LnYxLlRpbWluZxISCgpzaXplX2J5dGVzGAUgASgEEhAKCGNoZWNrc3VtGAYgASgNIm4KDVNuYXBzaG90T2ZmZXISDAoEdGVybRgBIAEoBBIsCghzbmFwc2hvdBgCIAEoCzIaLms4c29wLnJhZnQudjEuU25hcHNob3RSZWYSDQoFcm91bmQYAyABKAQSEgoKcHJvbWlzZV9tcxgEIAEoASItCg1TbmFwc2hvdENodW5rEg4KBm9mZnNldBgBIAEoBBIMCgRkYXRhGAIgASgMIp0BCg1TbmFwc2hvdEZyYW1lEiUKBWhlbGxvGAEgASgLMhQuazhzb3AucmFmdC52MS5IZWxsb0gAEi0KBW9mZmVyGAIgASgLMhwuazhzb3AucmFmdC52MS5TbmFwc2hvdE9mZmVySAASLQoFY2h1bmsYAyABKAsyHC5rOHNvcC5yYWZ0LnYxLlNuYXBzaG90Q2h1bmtIAEIHCgVmcmFtZSJxChBTbmFwc2hvdFByb2dyZXNzEiUKBWhlbGxvGAEgASgLMhQuazhzb3AucmFmdC52MS5IZWxsb0gAEhgKDnJlY2VpdmVkX2J5dGVzGAIgASgESAASEwoJaW5zdGFsbGVkGAMgASgISABCBwoFZnJhbWUiPgoPSWRlbnRpZnlSZXF1ZXN0EisKB2FkZHJlc3MYASABKAsyGi5rOHNvcC5yYWZ0LnYxLk5vZGVBZGRyZXNzIusBChBJZGVudGlmeVJlc3BvbnNlEiMKBWhlbGxvGAEgASgLMhQuazhzb3AucmFmdC52MS5IZWxsbxINCgVlbXB0eRgCIAEoCBIMCgR0ZXJtGAMgASgEEhEKCWxlYWRlcl9pZBgEIAEoBBIaChJsZWFkZXJfc2Vlbl9tc19hZ28YBSABKAESEgoKbGFzdF9pbmRleBgGIAEoBBIOCgZjb21taXQYByABKAQSLQoKZWxlY3RvcmF0ZRgIIAEoCzIZLms4c29wLnJhZnQudjEuRWxlY3RvcmF0ZRITCgtjYW5ub3Rfd29yaxgJIAEoCCI/CgpFbGVjdG9yYXRlEg4KBnZvdGVycxgBIAMoBBIQCghvdXRnb2luZxgCIAMoBBIPCgdzZXR0bGVkGAMgASgIIncKC0pvaW5SZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSCgoCaWQYAiABKAQSDAoEdXVpZBgDIAEoCRINCgVsZWF2ZRgEIAEoCBIrCgdhZGRyZXNzGAUgASgLMhouazhzb3AucmFmdC52MS5Ob2RlQWRkcmVzcyLqAgoMSm9pblJlc3BvbnNlEjQKBmpvaW5lZBgBIAEoCzIiLms4c29wLnJhZnQudjEuSm9pblJlc3BvbnNlLkpvaW5lZEgAEjsKCm5vdF9sZWFkZXIYAiABKAsyJS5rOHNvcC5yYWZ0LnYxLkpvaW5SZXNwb25zZS5Ob3RMZWFkZXJIABI2CgdyZWZ1c2VkGAMgASgLMiMuazhzb3AucmFmdC52MS5Kb2luUmVzcG9uc2UuUmVmdXNlZEgAEjAKBGxlZnQYBCABKAsyIC5rOHNvcC5yYWZ0LnYxLkpvaW5SZXNwb25zZS5MZWZ0SAAaMAoGSm9pbmVkEhIKCmNsdXN0ZXJfaWQYASABKAkSEgoKZ2VuZXJhdGlvbhgCIAEoBBoeCglOb3RMZWFkZXISEQoJbGVhZGVyX2lkGAEgASgEGhkKB1JlZnVzZWQSDgoGcmVhc29uGAEgASgJGgYKBExlZnRCCAoGYW5zd2VyKooBCglFbnRyeVR5cGUSGgoWRU5UUllfVFlQRV9VTlNQRUNJRklFRBAAEhQKEEVOVFJZX1RZUEVfRU1QVFkQARIWChJFTlRSWV9UWVBFX0NPTU1BTkQQAhIcChhFTlRSWV9UWVBFX0NPTkZJR1VSQVRJT04QAxIVChFFTlRSWV9UWVBFX1RJTUlORxAEMoIDCgtSYWZ0U2VydmljZRJHCgdDb250cm9sEhsuazhzb3AucmFmdC52MS5Db250cm9sRnJhbWUaGy5rOHNvcC5yYWZ0LnYxLkNvbnRyb2xGcmFtZSgBMAESTQoJUmVwbGljYXRlEh0uazhzb3AucmFmdC52MS5SZXBsaWNhdGVGcmFtZRodLms4c29wLnJhZnQudjEuUmVwbGljYXRlRnJhbWUoATABEk0KCFNuYXBzaG90Ehwuazhzb3AucmFmdC52MS5TbmFwc2hvdEZyYW1lGh8uazhzb3AucmFmdC52MS5TbmFwc2hvdFByb2dyZXNzKAEwARJLCghJZGVudGlmeRIeLms4c29wLnJhZnQudjEuSWRlbnRpZnlSZXF1ZXN0Gh8uazhzb3AucmFmdC52MS5JZGVudGlmeVJlc3BvbnNlEj8KBEpvaW4SGi5rOHNvcC5yYWZ0LnYxLkpvaW5SZXF1ZXN0Ghsuazhzb3AucmFmdC52MS5Kb2luUmVzcG9uc2ViBnByb3RvMw");
 
 /**
  * Describes the message k8sop.raft.v1.Hello.
@@ -82,165 +82,172 @@ export const HeartbeatResponseSchema = /*@__PURE__*/
   messageDesc(file_k8sop_raft_v1_raft, 8);
 
 /**
+ * Describes the message k8sop.raft.v1.Lapse.
+ * Use `create(LapseSchema)` to create a new message.
+ */
+export const LapseSchema = /*@__PURE__*/
+  messageDesc(file_k8sop_raft_v1_raft, 9);
+
+/**
  * Describes the message k8sop.raft.v1.TimeoutNow.
  * Use `create(TimeoutNowSchema)` to create a new message.
  */
 export const TimeoutNowSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 9);
+  messageDesc(file_k8sop_raft_v1_raft, 10);
 
 /**
  * Describes the message k8sop.raft.v1.Goodbye.
  * Use `create(GoodbyeSchema)` to create a new message.
  */
 export const GoodbyeSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 10);
+  messageDesc(file_k8sop_raft_v1_raft, 11);
 
 /**
  * Describes the message k8sop.raft.v1.LeaseEnded.
  * Use `create(LeaseEndedSchema)` to create a new message.
  */
 export const LeaseEndedSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 11);
+  messageDesc(file_k8sop_raft_v1_raft, 12);
 
 /**
  * Describes the message k8sop.raft.v1.ReplicateFrame.
  * Use `create(ReplicateFrameSchema)` to create a new message.
  */
 export const ReplicateFrameSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 12);
+  messageDesc(file_k8sop_raft_v1_raft, 13);
 
 /**
  * Describes the message k8sop.raft.v1.Entry.
  * Use `create(EntrySchema)` to create a new message.
  */
 export const EntrySchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 13);
+  messageDesc(file_k8sop_raft_v1_raft, 14);
 
 /**
  * Describes the message k8sop.raft.v1.AppendRequest.
  * Use `create(AppendRequestSchema)` to create a new message.
  */
 export const AppendRequestSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 14);
+  messageDesc(file_k8sop_raft_v1_raft, 15);
 
 /**
  * Describes the message k8sop.raft.v1.AppendAccepted.
  * Use `create(AppendAcceptedSchema)` to create a new message.
  */
 export const AppendAcceptedSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 15);
+  messageDesc(file_k8sop_raft_v1_raft, 16);
 
 /**
  * Describes the message k8sop.raft.v1.AppendRejected.
  * Use `create(AppendRejectedSchema)` to create a new message.
  */
 export const AppendRejectedSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 16);
+  messageDesc(file_k8sop_raft_v1_raft, 17);
 
 /**
  * Describes the message k8sop.raft.v1.Timing.
  * Use `create(TimingSchema)` to create a new message.
  */
 export const TimingSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 17);
+  messageDesc(file_k8sop_raft_v1_raft, 18);
 
 /**
  * Describes the message k8sop.raft.v1.SnapshotRef.
  * Use `create(SnapshotRefSchema)` to create a new message.
  */
 export const SnapshotRefSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 18);
+  messageDesc(file_k8sop_raft_v1_raft, 19);
 
 /**
  * Describes the message k8sop.raft.v1.SnapshotOffer.
  * Use `create(SnapshotOfferSchema)` to create a new message.
  */
 export const SnapshotOfferSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 19);
+  messageDesc(file_k8sop_raft_v1_raft, 20);
 
 /**
  * Describes the message k8sop.raft.v1.SnapshotChunk.
  * Use `create(SnapshotChunkSchema)` to create a new message.
  */
 export const SnapshotChunkSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 20);
+  messageDesc(file_k8sop_raft_v1_raft, 21);
 
 /**
  * Describes the message k8sop.raft.v1.SnapshotFrame.
  * Use `create(SnapshotFrameSchema)` to create a new message.
  */
 export const SnapshotFrameSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 21);
+  messageDesc(file_k8sop_raft_v1_raft, 22);
 
 /**
  * Describes the message k8sop.raft.v1.SnapshotProgress.
  * Use `create(SnapshotProgressSchema)` to create a new message.
  */
 export const SnapshotProgressSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 22);
+  messageDesc(file_k8sop_raft_v1_raft, 23);
 
 /**
  * Describes the message k8sop.raft.v1.IdentifyRequest.
  * Use `create(IdentifyRequestSchema)` to create a new message.
  */
 export const IdentifyRequestSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 23);
+  messageDesc(file_k8sop_raft_v1_raft, 24);
 
 /**
  * Describes the message k8sop.raft.v1.IdentifyResponse.
  * Use `create(IdentifyResponseSchema)` to create a new message.
  */
 export const IdentifyResponseSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 24);
+  messageDesc(file_k8sop_raft_v1_raft, 25);
 
 /**
  * Describes the message k8sop.raft.v1.Electorate.
  * Use `create(ElectorateSchema)` to create a new message.
  */
 export const ElectorateSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 25);
+  messageDesc(file_k8sop_raft_v1_raft, 26);
 
 /**
  * Describes the message k8sop.raft.v1.JoinRequest.
  * Use `create(JoinRequestSchema)` to create a new message.
  */
 export const JoinRequestSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 26);
+  messageDesc(file_k8sop_raft_v1_raft, 27);
 
 /**
  * Describes the message k8sop.raft.v1.JoinResponse.
  * Use `create(JoinResponseSchema)` to create a new message.
  */
 export const JoinResponseSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 27);
+  messageDesc(file_k8sop_raft_v1_raft, 28);
 
 /**
  * Describes the message k8sop.raft.v1.JoinResponse.Joined.
  * Use `create(JoinResponse_JoinedSchema)` to create a new message.
  */
 export const JoinResponse_JoinedSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 27, 0);
+  messageDesc(file_k8sop_raft_v1_raft, 28, 0);
 
 /**
  * Describes the message k8sop.raft.v1.JoinResponse.NotLeader.
  * Use `create(JoinResponse_NotLeaderSchema)` to create a new message.
  */
 export const JoinResponse_NotLeaderSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 27, 1);
+  messageDesc(file_k8sop_raft_v1_raft, 28, 1);
 
 /**
  * Describes the message k8sop.raft.v1.JoinResponse.Refused.
  * Use `create(JoinResponse_RefusedSchema)` to create a new message.
  */
 export const JoinResponse_RefusedSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 27, 2);
+  messageDesc(file_k8sop_raft_v1_raft, 28, 2);
 
 /**
  * Describes the message k8sop.raft.v1.JoinResponse.Left.
  * Use `create(JoinResponse_LeftSchema)` to create a new message.
  */
 export const JoinResponse_LeftSchema = /*@__PURE__*/
-  messageDesc(file_k8sop_raft_v1_raft, 27, 3);
+  messageDesc(file_k8sop_raft_v1_raft, 28, 3);
 
 /**
  * Describes the enum k8sop.raft.v1.EntryType.

@@ -1,0 +1,71 @@
+/** Mutants of the rules that raise the timeouts after repeated lapses. */
+import type { Mutant } from './mutant.ts';
+
+const lapses = 'test/paper/lapses.test.ts';
+
+export const stallMutants: readonly Mutant[] = [
+  {
+    name: 'one lapse raises the timeouts',
+    rule: 'stalls',
+    within: 'coverLapses',
+    find: 'lapses.length < 2',
+    replace: 'lapses.length < 1',
+    test: [lapses, 'do not change the timeouts after one stall'],
+  },
+  {
+    name: 'a leader forgets the lapses of its predecessors',
+    rule: 'stalls',
+    within: 'clusterLapses',
+    find: ', ...reported',
+    replace: '',
+    test: [lapses, 'count together when each stalled leader was replaced'],
+  },
+  {
+    name: 'a lapse counts forever',
+    rule: 'stalls',
+    within: 'recent',
+    find: '<= lapseRules.windowMs',
+    replace: '<= Infinity',
+    test: [lapses, 'that are 11 minutes apart'],
+  },
+  {
+    name: 'a gap beyond the cap counts',
+    rule: 'stalls',
+    within: 'closeLapse',
+    find: 'leaseDurationMs(state, timeoutCapMs)',
+    replace: 'Infinity',
+    test: [lapses, 'are ignored if the cap could not cover the gap'],
+  },
+  {
+    name: 'a revoked lease lapses',
+    rule: 'stalls',
+    within: 'openLapse',
+    find: '|| isRevoked(state)',
+    replace: '',
+    test: [lapses, 'do not include a lease that was revoked'],
+  },
+  {
+    name: 'the raise leaves no room for a heartbeat interval',
+    rule: 'stalls',
+    within: 'covering',
+    find: '+ timing.heartbeatMs',
+    replace: '',
+    test: [lapses, 'leave room for a stall that begins just before a heartbeat'],
+  },
+  {
+    name: 'old lapses undo a later timing',
+    rule: 'stalls',
+    within: 'coverLapses',
+    find: 'atMs <= state.timingSetMs',
+    replace: 'atMs < 0',
+    test: [lapses, 'do not undo a timing that was set after them'],
+  },
+  {
+    name: 'each tick appends the raise again',
+    rule: 'stalls',
+    within: 'mayChangeTiming',
+    find: '&& !isPending',
+    replace: '',
+    test: [lapses, 'append one timing entry'],
+  },
+];
