@@ -3,6 +3,7 @@
  *
  *     npm run bench -- failover [--rounds 20] [--variant crash,sigterm,sigstop,partition] [--json]
  *                               [--election-timeout 150] [--storage level|memory] [--saturate] [--dns-lag 30]
+ *                               [--stalls 300]
  *
  * Three replicas with storage on disk (or none) and an API server, each a process; one of 50 WebApps changes every 5
  * ms. Failover is from the signal to the first write of the successor that the server carried out; for SIGTERM from the
@@ -15,6 +16,10 @@
  * logged, carried out or rejected. A figure over its gate, or any overlap, exits with code 1; the gates are for the
  * default timeout and a host with nothing else to do. An interrupted run reports the rounds it has, and exits with code
  * 1 too. A slow round prints on stderr what each replica logged meanwhile, and what the API server rejected.
+ *
+ * Repeated short lapses of the lease would raise the timeouts, so a freeze or a partition lasts for over a second.
+ * `--stalls` measures after such a raise: it first freezes all replicas twice for that many ms. `raisedToMs` is the
+ * election timeout of the last raise, which a busy host can also cause.
  */
 import { randomInt } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
@@ -38,6 +43,9 @@ const objects = 50;
 const everyMs = 5;
 /** Between two rounds. Longer than the longest wait before a redial, so that no round begins with a link still down. */
 const settledMs = [1_000, 2_000] as const;
+
+/** A gap of this length is beyond the cap of the timeouts, and does not raise them. */
+const longFaultMs = 1_000;
 
 /** Replicas log an election once it is over, 50 ms later. */
 const loggedMs = 100;
@@ -63,14 +71,16 @@ interface Options {
   readonly saturate: boolean;
   /** Undefined: replicas keep their addresses. */
   readonly dnsLagMs: number | undefined;
+  /** Length of the two stalls before the first round. Undefined: there are none. */
+  readonly stallMs: number | undefined;
   readonly json: boolean;
 }
 
 const defaultTimeoutMs = 150;
 
 const options = readOptions();
-const { rounds, json, electionTimeoutMs, etcdTimeouts, storage, saturate, dnsLagMs } = options;
-const gated = electionTimeoutMs === defaultTimeoutMs && !saturate;
+const { rounds, json, electionTimeoutMs, etcdTimeouts, storage, saturate, dnsLagMs, stallMs } = options;
+const gated = electionTimeoutMs === defaultTimeoutMs && !saturate && stallMs === undefined;
 const needsNetwork = options.variants.includes('partition') || dnsLagMs !== undefined;
 const network = needsNetwork ? await enterNetwork(console.error) : undefined;
 if (dnsLagMs !== undefined && network === undefined) process.exit(1); // it has printed why
@@ -82,6 +92,7 @@ const results = new Map<Variant, { failoverMs: number[]; steps: FailoverSteps[] 
 const version = variants.includes('crash') ? etcdVersion() : undefined;
 const etcdMs: number[] = [];
 const late = new LateWrites();
+let raisedToMs: number | undefined;
 const stage = await Stage.open({
   program: fileURLToPath(new URL('./timed-operator.ts', import.meta.url)),
   env: { ELECTION_TIMEOUT_MS: String(electionTimeoutMs) },
@@ -89,7 +100,10 @@ const stage = await Stage.open({
   network,
   dnsLagMs,
   signal: over,
-  onLine: (line) => late.hear(line),
+  onLine: (line) => {
+    late.hear(line);
+    if (line.msg === 'raft: raising the timeouts after repeated lapses') raisedToMs = Number(line['electionTimeoutMs']);
+  },
 });
 const busy = saturate ? new Worker('for (;;);', { eval: true }) : undefined;
 let complete = 0;
@@ -110,6 +124,7 @@ async function measure(): Promise<void> {
   await stage.startAll();
   await stage.awaitVoters(3);
   await createWebApps(stage.api, objects);
+  if (stallMs !== undefined) await stallTwice(stallMs);
   const etcd = version === undefined ? undefined : await EtcdCluster.start(etcdTimeouts, over);
   try {
     for (; complete < rounds; complete++) {
@@ -123,6 +138,15 @@ async function measure(): Promise<void> {
     }
   } finally {
     await etcd?.[Symbol.asyncDispose]();
+  }
+}
+
+async function stallTwice(ms: number): Promise<void> {
+  for (let stall = 0; stall < 2; stall++) {
+    for (const replica of stage.replicas) replica.signal('SIGSTOP');
+    await sleepMs(ms);
+    for (const replica of stage.replicas) replica.signal('SIGCONT');
+    await sleepMs(settledMs[0]);
   }
 }
 
@@ -150,15 +174,17 @@ async function once(variant: Variant): Promise<void> {
   if (steps !== undefined) result?.steps.push(steps);
   if (!json)
     console.log(`${variant.padEnd(8)} ${seen.from} → ${seen.to} ${ms.toFixed(1).padStart(7)} ms  ${textOf(steps)}`);
-  if (ms > slowMs[variant] + electionTimeoutMs - defaultTimeoutMs) console.error(storyOf(stage, seen));
+  if (ms > slowMs[variant] + (raisedToMs ?? electionTimeoutMs) - defaultTimeoutMs) console.error(storyOf(stage, seen));
   await recover(variant, stage.replica(seen.from));
   for (const line of late.describeNew(stage.server.oracle.overlaps)) console.error(`overlap after ${variant}: ${line}`);
 }
 
 async function recover(variant: Variant, replica: Replica): Promise<void> {
   if (variant === 'sigstop') {
+    await sleepMs(longFaultMs);
     replica.signal('SIGCONT');
   } else if (variant === 'partition') {
+    await sleepMs(longFaultMs);
     stage.network.heal(replica.ordinal, 'peers');
   } else {
     await stage.restart(replica.ordinal);
@@ -177,7 +203,13 @@ function report(): void {
   );
   const missed = [...results].flatMap(([variant, { failoverMs }]) => missedGates(variant, quantilesOf(failoverMs)));
   if (complete < rounds) missed.push(`interrupted after ${complete} of ${rounds} rounds`);
-  const setting = { storage, electionTimeoutMs, saturated: saturate, dnsLagMs: dnsLagMs ?? 0 };
+  const setting = {
+    storage,
+    electionTimeoutMs,
+    raisedToMs: raisedToMs ?? null,
+    saturated: saturate,
+    dnsLagMs: dnsLagMs ?? 0,
+  };
   const ok = missed.length === 0 && overlaps.length === 0 && clusterIds.length === 1;
   const flagged = late.flagged(overlaps);
   const etcd = version === undefined ? null : { version, ...etcdTimeouts, ...quantilesOf(etcdMs) };
@@ -245,6 +277,7 @@ function readOptions(): Options {
         storage: { type: 'string', default: 'level' },
         saturate: { type: 'boolean', default: false },
         'dns-lag': { type: 'string' },
+        stalls: { type: 'string' },
         json: { type: 'boolean', default: false },
       },
     });
@@ -263,9 +296,12 @@ function readOptions(): Options {
     const dnsLagMs = lag === undefined ? undefined : Number(lag) * 1_000;
     if (dnsLagMs !== undefined && !(dnsLagMs > 0 && dnsLagMs <= 600_000))
       throw new Error(`--dns-lag ${lag} is not a number of seconds from 1 to 600`);
+    const stallMs = values.stalls === undefined ? undefined : Number(values.stalls);
+    if (stallMs !== undefined && !(stallMs >= 1 && stallMs <= longFaultMs))
+      throw new Error(`--stalls ${values.stalls} is not a number of ms from 1 to ${longFaultMs}`);
     const electionMs = timeout === undefined ? 200 : electionTimeoutMs;
     const etcdTimeouts = { heartbeatMs: electionMs / 10, electionMs };
-    return { rounds, variants, electionTimeoutMs, etcdTimeouts, storage, saturate, dnsLagMs, json };
+    return { rounds, variants, electionTimeoutMs, etcdTimeouts, storage, saturate, dnsLagMs, stallMs, json };
   } catch (error) {
     console.error(`failover: ${(error as Error).message}`);
     process.exit(2);

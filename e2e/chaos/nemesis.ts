@@ -39,6 +39,9 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
     const ms = randomInt(200, 1_500);
     await Promise.all(members(stage).map((replica) => freeze(replica, ms)));
   },
+  'stall leader': async (stage) => stallRepeatedly(stage, (replica, leader) => replica === leader),
+  'stall followers': async (stage) => stallRepeatedly(stage, (replica, leader) => replica !== leader),
+  'stall all': async (stage) => stallRepeatedly(stage, () => true),
   'wipe follower': async (stage) => wipe(stage, await follower(stage)),
   'wipe leader': async (stage) => wipe(stage, await stage.awaitLeader()),
   'corrupt follower': async (stage) => corrupt(stage, await follower(stage)),
@@ -179,6 +182,17 @@ async function freeze(replica: Replica, ms: number): Promise<void> {
   replica.signal('SIGSTOP');
   await sleepMs(ms);
   replica.signal('SIGCONT');
+}
+
+/** Three short freezes, as on an overloaded node. Each one stalls the replicas that are chosen for the current leader. */
+async function stallRepeatedly(stage: Stage, isChosen: (replica: Replica, leader: Replica) => boolean): Promise<void> {
+  for (let stall = 0; stall < 3; stall++) {
+    const leader = await stage.awaitLeader();
+    const chosen = members(stage).filter((replica) => isChosen(replica, leader));
+    const ms = randomInt(100, 500);
+    await Promise.all(chosen.map((replica) => freeze(replica, ms)));
+    await sleepMs(randomInt(200, 800));
+  }
 }
 
 /** A partition, usually long enough for a new leader; packets in flight arrive late or never. */

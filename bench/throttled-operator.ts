@@ -1,0 +1,20 @@
+/** This app's operator, which logs how each reconcile ends. */
+import { Deployment, Service } from '@k8sop/builders';
+import { Operator, RaftConfig } from '@k8sop/operator';
+import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
+import { reconcile, WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
+
+await new Operator(WebApp)
+  .reconcile(async (ctx) => {
+    try {
+      const action = await reconcile(ctx);
+      ctx.log.info('bench: reconciled', { object: ctx.name });
+      return action;
+    } catch (error) {
+      ctx.log.info(ctx.signal.aborted ? 'bench: aborted' : 'bench: failed');
+      throw error;
+    }
+  })
+  .owns(Deployment, Service)
+  .withLeaderElection(new RaftConfig(operatorName).serviceName(peerServiceName))
+  .run();
