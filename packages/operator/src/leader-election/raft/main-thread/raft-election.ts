@@ -22,9 +22,10 @@ import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { longestHoldMs, raftHealth, raftReadiness, startHoldMs } from './raft-readiness.ts';
 import { RaftThread } from './raft-thread.ts';
-import type { NodeView, RoleChange } from '../protocol/raft-thread-protocol.ts';
+import type { LapseEvent, NodeView, RoleChange } from '../protocol/raft-thread-protocol.ts';
 import { ReplicatedMap } from './replicated-map.ts';
 import { RoleLog } from './role-log.ts';
+import { startupWarnings } from './startup-warnings.ts';
 import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
 import { readReplicas, type ReplicaReading, type ReplicaSet, wants, watchReplicas } from './wanted-replicas.ts';
 import { retryWhileForbidden } from '../../lasting-denial.ts';
@@ -56,6 +57,7 @@ class RaftElection implements OpenElection {
   readonly #ports: ElectionPorts;
   readonly #logger: Logger;
   readonly #problems: Counter;
+  readonly #lapses: Counter;
   readonly #expiry: Gauge;
   readonly #configMap: MembershipConfigMap;
   readonly #stop = new AbortController();
@@ -86,6 +88,11 @@ class RaftElection implements OpenElection {
     this.#problems = ports.metrics.counter({
       name: 'k8sop_raft_problems_total',
       help: 'Warnings that need an administrator, such as rejected peers and unusable certificates.',
+      labels: [],
+    });
+    this.#lapses = ports.metrics.counter({
+      name: 'k8sop_raft_lease_lapses_total',
+      help: 'Leases that expired because this leader or a majority stalled or was unreachable. Each lapse aborts the running reconciles.',
       labels: [],
     });
     this.#expiry = ports.metrics.gauge({
@@ -128,12 +135,14 @@ class RaftElection implements OpenElection {
   };
 
   async open(): Promise<void> {
+    for (const { message, fix } of startupWarnings(this.#settings)) this.#logger.warn(message, { fix });
     const { thread, storage } = await RaftThread.open(this.#settings, {
       leadership: ({ clusterId, generation, term }) => this.#granted({ clusterId, generation, term }),
       revoke: (term) => {
         if (!this.gate.revoke(`term ${term} is over`)) this.#thread?.stopped(term);
       },
       view: (view, changes) => this.#seen(view, changes),
+      lapse: (event) => this.#reportLapse(event),
       problem: (message) => this.#warn(message),
       certificates: ({ certExpiresAtMs, caExpiresAtMs }) => {
         this.#expiry.set(certExpiresAtMs / 1000, { file: 'cert' });
@@ -299,6 +308,16 @@ class RaftElection implements OpenElection {
   #warn(problem: string): void {
     this.#problems.inc();
     this.#logger.warn('raft: needs attention', { problem });
+  }
+
+  #reportLapse(event: LapseEvent): void {
+    const gapMs = Math.round(event.gapMs);
+    if (event.type === 'lapse') {
+      this.#lapses.inc();
+      this.#logger.warn('raft: the lease lapsed, which aborts running reconciles', { gapMs, term: event.term });
+    } else {
+      this.#logger.warn('raft: raising the timeouts after repeated lapses', { gapMs, ...event.timing });
+    }
   }
 
   #granted(lease: Omit<GrantedLease, 'remainingMs'>): void {

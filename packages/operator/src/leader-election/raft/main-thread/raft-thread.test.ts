@@ -9,6 +9,7 @@ const listener: RaftThreadListener = {
   leadership: () => {},
   revoke: () => {},
   view: () => {},
+  lapse: () => {},
   problem: () => {},
   certificates: () => {},
   record: async () => undefined,

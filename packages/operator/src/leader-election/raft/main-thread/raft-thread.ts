@@ -17,6 +17,7 @@ import type { NodeReport } from '../protocol/node-report.ts';
 import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import {
+  type LapseEvent,
   type NodeView,
   type PlainError,
   plainError,
@@ -33,6 +34,7 @@ export interface RaftThreadListener {
   leadership(lease: { readonly clusterId: string; readonly generation: number; readonly term: number }): void;
   revoke(term: number): void;
   view(view: NodeView, changes: readonly RoleChange[]): void;
+  lapse(event: LapseEvent): void;
   problem(message: string): void;
   certificates(expiry: CertificateExpiry): void;
   /** Changes the membership ConfigMap; rejects when it cannot be done now. */
@@ -205,6 +207,9 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
         return this.#listener.revoke(message.term);
       case 'view':
         return this.#listener.view(message.view, message.changes);
+      case 'lapse':
+      case 'timingRaised':
+        return this.#listener.lapse(message);
       case 'problem':
         return this.#listener.problem(message.message);
       case 'certificates':

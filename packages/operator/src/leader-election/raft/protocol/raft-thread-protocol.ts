@@ -2,7 +2,7 @@
  * Messages between the consensus thread and the main thread. None carries whether leadership is held: that is read from
  * shared memory. Requests carry a number that their response echoes.
  */
-import type { BootstrapOptions, ClusterName, Member, NodeId, Role } from '@k8sop/raft-core';
+import type { BootstrapOptions, ClusterName, Member, NodeId, Role, TraceEvent } from '@k8sop/raft-core';
 import type { CertificateExpiry } from '@k8sop/raft-grpc';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import type { WantedReplicas } from '../raft-thread/membership-plan.ts';
@@ -47,6 +47,9 @@ export interface RoleChange {
   readonly atMs: number;
 }
 
+/** A lapse of the lease, or the raise of the timeouts that follows repeated lapses. */
+export type LapseEvent = Extract<TraceEvent, { readonly type: 'lapse' | 'timingRaised' }>;
+
 export type ToMain =
   | { readonly type: 'opened'; readonly storage: OpenedStorage }
   | {
@@ -60,6 +63,7 @@ export type ToMain =
   | { readonly type: 'revoke'; readonly term: number }
   /** `changes`: since the last view. */
   | { readonly type: 'view'; readonly view: NodeView; readonly changes: readonly RoleChange[] }
+  | LapseEvent
   | { readonly type: 'problem'; readonly message: string }
   | { readonly type: 'certificates'; readonly expiry: CertificateExpiry }
   | { readonly type: 'record'; readonly request: number; readonly change: VotersChange }

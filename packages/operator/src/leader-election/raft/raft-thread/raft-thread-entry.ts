@@ -72,6 +72,9 @@ async function openNode(): Promise<RaftNode> {
       problem: (message) => post({ type: 'problem', message }),
       certificates: (expiry) => post({ type: 'certificates', expiry }),
       failed: (error) => post({ type: 'fatal', error: plainError(error) }),
+      trace: (event) => {
+        if (event.type === 'lapse' || event.type === 'timingRaised') post(event);
+      },
       record: recordVoters,
       stopping: stopping.signal,
     });
