@@ -122,12 +122,15 @@ it.each([
 });
 
 it.each([
-  [image, 'received unexpected HTTP status: 503 Service Unavailable'],
-  [image, '5f70bf18a086: Layer already exists\nunauthorized: authentication required'],
-  ['example.com/immutable:1', 'Put https://example.com/v2/immutable/manifests/1: EOF'],
-])('fails if the push of %s fails with %j', async (name, rejection) => {
-  await install('docker', name, rejection);
-  await expect(build({ image: name })).rejects.toMatchObject({ code: 'PUSH_FAILED' });
+  'cannot be updated as asset already exists and redeploy is not allowed',
+  'received unexpected HTTP status: 503 Service Unavailable',
+  'denied',
+])('warns and returns the digest if only the second push fails, with %j', async (rejection) => {
+  await install('docker', image, rejection);
+  const warnings: string[] = [];
+  const built = await build({ onWarning: (text) => warnings.push(text) });
+  expect(built.image).toBe(`registry.example.com/shop@${digest}`);
+  expect(warnings).toEqual([expect.stringContaining(rejection)]);
 });
 
 it('skips an engine whose daemon is stopped, unless --engine names it', async () => {

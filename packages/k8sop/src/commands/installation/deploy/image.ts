@@ -44,8 +44,6 @@ export interface PushedImage {
 type Purpose = readonly [code: CommandErrorCode, verb: string];
 
 const building: Purpose = ['BUILD_FAILED', 'build the image'];
-/** How registries word the rejection. The space keeps the name of an image from matching. */
-const immutableTag = / immutab(le|ility)(?![\w/-]|[.:]\w)|cannot be overwritten|does not allow updating/i;
 
 /**
  * Unchanged sources give the same digest, as long as the engine keeps its cache. The digest is that of a push under a tag of the build's
@@ -94,7 +92,7 @@ export async function buildAndPush(options: ImageOptions): Promise<PushedImage> 
   }
 }
 
-/** Resolves with the name to deploy. A registry with immutable tags rejects this second push, and the digest needs no tag. */
+/** Resolves with the name to deploy. The first push has succeeded and the digest needs no tag, so any failure, as with immutable tags, is a warning. */
 async function pushOwnTag(engine: string, args: readonly string[], options: ImageOptions): Promise<string> {
   const { image, signal, onWarning } = options;
   try {
@@ -102,7 +100,6 @@ async function pushOwnTag(engine: string, args: readonly string[], options: Imag
     return image;
   } catch (error) {
     signal.throwIfAborted();
-    if (!immutableTag.test(messageOf(error))) throw error;
     onWarning(`the image is deployed by its digest alone, because ${messageOf(error)}`);
     return repositoryOf(image);
   }
