@@ -188,6 +188,14 @@ describe('k8sop-manifests import', () => {
     expect([code, out]).toEqual([0, expect.stringContaining(`${object.kind}.from({`) as string]);
   });
 
+  it('prints a hostPath with an empty type as code that compiles', async () => {
+    const volumes = [{ name: 'logs', hostPath: { path: '/var/log', type: '' } }];
+    const pod = { ...generated, metadata: { name: 'agent' }, spec: { ...generated.spec, volumes } };
+    const { out } = await run('import', JSON.stringify(pod));
+    await expect(out).toMatchFileSnapshot('gen/host-path.ts');
+    expect(await objectsOf(out)).toEqual([pod]);
+  });
+
   it('does not let the input inject code', async () => {
     const object = { ...custom, kind: 'Thing = 1; throw new Error(); //' };
     expect(await objectsOf((await run('import', JSON.stringify(object))).out)).toEqual([object]);
@@ -506,6 +514,11 @@ describe('k8sop-manifests types', () => {
     );
   });
 
+  it.each(['My Zone', '1Zone', 'Zone_', 'Z'.repeat(64)])('with --own, rejects the kind %s', async (kind) => {
+    const { code, err } = await run('types', crdOf(kind, { type: 'object' }), '--own');
+    expect([code, err]).toEqual([1, expect.stringContaining(`spec.names.kind: "${kind}" is not a valid kind`)]);
+  });
+
   it('rejects a misspelt scope', async () => {
     const { code, err } = await run('types', crdOf('Zone', { type: 'object' }, 'Namespace'));
     expect([code, err]).toEqual([1, expect.stringContaining('spec.scope: "Namespace" must be')]);
@@ -555,6 +568,23 @@ describe('large input', () => {
   ])('reads 15,000 %s', { timeout: 20_000 }, async (_, value) => {
     const spec = await specOf(`  a: &a two words\n${lines(15_000, (index) => `k${index}: ${value}`)}`);
     expect(Object.values(spec)).toEqual(Array(15_001).fill('two words'));
+  });
+
+  it.each(['ConfigMap', 'Secret'])('imports a %s with 8,000 keys in one call', async (kind) => {
+    const keys = ['__proto__', ...Array.from({ length: 7_999 }, (_, index) => `k${index}`)];
+    const data = Object.fromEntries(keys.map((key) => [key, 'dGV4dA==']));
+    const object = { apiVersion: 'v1', kind, metadata: { name: 'large' }, data };
+    const { out } = await run('import', JSON.stringify(object));
+    expect(out.match(/\.data\(/g)).toHaveLength(1);
+    expect(Object(await objectsOf(out))[0].data).toEqual(data);
+  });
+
+  it.each(['import', 'types'] as const)('%s rejects a file above 32 MiB', async (command) => {
+    const { code, err } = await run(command, new Uint8Array(32 * 2 ** 20 + 1));
+    expect([code, err]).toEqual([
+      1,
+      expect.stringContaining('input.yaml is larger than the limit of 32 MiB; split it'),
+    ]);
   });
 
   const doubling = (count: number): string =>

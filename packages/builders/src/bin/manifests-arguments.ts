@@ -11,6 +11,8 @@ export const usage = `usage: k8sop-manifests FILE… [options]
                                            the same for your own: the tokens carry the CRDs, so that an operator
                                            installs them ('-' instead of a file reads standard input)
 
+import and types read files of up to 32 MiB each.
+
 Imports JavaScript or TypeScript modules and prints what they export: builders, bundles, plain manifests and the
 CRDs of custom resources, also inside objects, arrays, maps, sets and promises. For a module that exports only an
 operator, it prints the manifests that deploy it; 'k8sop manifests' does that for any operator.

@@ -1,6 +1,5 @@
 /** Objects from a YAML or JSON file, however it was saved. */
-import { readFile } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
+import { createReadStream } from 'node:fs';
 import type * as Yaml from 'yaml';
 import { DocumentError } from '../code/document-error.ts';
 import type { KubeObject } from '../kinds/kind.ts';
@@ -20,17 +19,23 @@ import { isStackOverflow, nestedTooDeeply, type YamlProblem, yamlProblem } from 
  *
  * @param warn receives duplicate keys, which kubectl accepts silently. Without `warn` they are errors.
  * @param warnOfRounding receives the integers that exceed 2^53 and lose digits
+ * @param maxMebibytes a larger file is rejected before it is parsed
  * @throws DocumentError naming the file and line
  */
 export async function readDocuments(
   file: string,
   warn?: (message: string) => void,
   warnOfRounding: ((message: string) => void) | undefined = warn,
+  maxMebibytes: number = Infinity,
 ): Promise<KubeObject[]> {
   const yaml = await loadParser();
   const name = file === '-' ? 'standard input' : file;
   const options = { ...kubectlYaml, prettyErrors: false, logLevel: 'error', uniqueKeys: false } as const;
-  const whole = indentQuotedLines(yaml, textOf(await bytesOf(file), name));
+  const maxBytes = maxMebibytes * 2 ** 20;
+  const bytes = await bytesOf(file, maxBytes);
+  if (bytes.length > maxBytes)
+    throw new DocumentError(`${name} is larger than the limit of ${maxMebibytes} MiB; split it into smaller files`);
+  const whole = indentQuotedLines(yaml, textOf(bytes, name));
   const lines = linesOf(yaml, whole);
   const values: unknown[] = [];
   let start = 0;
@@ -63,9 +68,18 @@ async function loadParser(): Promise<typeof Yaml> {
   }
 }
 
-async function bytesOf(file: string): Promise<Uint8Array> {
+/** Stops reading as soon as it has more than `maxBytes`. */
+async function bytesOf(file: string, maxBytes: number): Promise<Uint8Array> {
+  const input: AsyncIterable<Buffer> = file === '-' ? process.stdin : createReadStream(file);
+  const chunks: Buffer[] = [];
+  let size = 0;
   try {
-    return file === '-' ? await buffer(process.stdin) : await readFile(file);
+    for await (const chunk of input) {
+      chunks.push(chunk);
+      size += chunk.length;
+      if (size > maxBytes) break;
+    }
+    return Buffer.concat(chunks);
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'ENOENT') throw new DocumentError(`${file} does not exist`, { cause: error });

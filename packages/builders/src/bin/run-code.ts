@@ -9,6 +9,9 @@ import { readDocuments } from './read-documents.ts';
 import type { ManifestsOutput } from './print-manifests.ts';
 import { isStackOverflow, nestedTooDeeply } from './yaml-problem.ts';
 
+/** The YAML parser needs about 100 times a file's size in memory, and Node's heap has at most 4 GiB by default. */
+const maxFileMebibytes = 32;
+
 /** Prints one module for all files. Exit codes as for the whole command. */
 export async function runCode(
   command: 'import' | 'types',
@@ -30,7 +33,7 @@ export async function runCode(
   try {
     const objects: KubeObject[] = [];
     const warn = (message: string): void => output.err(`k8sop-manifests: ${message}\n`);
-    for (const file of files) objects.push(...(await readDocuments(file, warn)));
+    for (const file of files) objects.push(...(await readDocuments(file, warn, warn, maxFileMebibytes)));
     if (command === 'types') output.out(typesModule(objects, packageName(), args.includes('--own')).code);
     else {
       output.out(importModule(objects, packageName()));

@@ -48,7 +48,8 @@ export class Expression {
 
   /** Adds a call for each item. */
   callEach<T>(items: readonly T[] | undefined, method: string, argsOf: (item: T) => readonly Argument[]): Expression {
-    return (items ?? []).reduce<Expression>((expression, item) => expression.add(method, argsOf(item)), this);
+    const calls = (items ?? []).map((item) => ({ method, args: given(argsOf(item)) }));
+    return new Expression(this.target, this.args, [...this.calls, ...calls]);
   }
 
   private add(method: string, args: readonly Argument[]): Expression {

@@ -172,16 +172,25 @@ function serviceCode(object: Complete<V1Service>): Expression {
 }
 
 function configMapCode(object: KubeObject & V1ConfigMap): Expression {
-  return objectCode('ConfigMap', object)
-    .callEach(Object.entries(object.data ?? {}), 'data', (entry) => entry)
-    .call('immutable', object.immutable);
+  return withData(objectCode('ConfigMap', object), Object.entries(object.data ?? {})).call(
+    'immutable',
+    object.immutable,
+  );
+}
+
+/** Each `.data()` call copies the keys before it, so a longer chain would take quadratic time. */
+const maxDataCalls = 50;
+
+function withData(code: Expression, entries: readonly (readonly [string, string | undefined])[]): Expression {
+  if (entries.length > maxDataCalls) return code.call('data', Object.fromEntries(entries));
+  return code.callEach(entries, 'data', (entry) => entry);
 }
 
 /** UTF-8 content is printed as a plain string, so that it is readable. */
 function secretCode(object: KubeObject & V1Secret): Expression {
   const entries = Object.entries(object.data ?? {}).map(([key, value]) => [key, decoded(value)] as const);
   const code = objectCode('Secret', object).call('type', object.type).call('immutable', object.immutable);
-  return entries.some(([, text]) => text === undefined) ? code : code.callEach(entries, 'data', (entry) => entry);
+  return entries.some(([, text]) => text === undefined) ? code : withData(code, entries);
 }
 
 function decoded(value: string): string | undefined {

@@ -5,6 +5,7 @@ import type { CrdVersion, CustomResourceDefinition } from '../crd/custom-resourc
 import type { StructuralSchema } from '../crd/schema/structural-schema.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { typeOfKind } from '../schema/definitions.ts';
+import { isDns1035Label } from '../syntax/names.ts';
 import { DocumentError } from './document-error.ts';
 import { capital, freeIdentifier } from './identifier.ts';
 import { printCode, printKey } from './print-code.ts';
@@ -50,6 +51,7 @@ export function typesModule(objects: readonly KubeObject[], packageName: string,
   for (const original of written) {
     const crd = readComplete(original);
     const { group, names, scope, versions } = crd.spec;
+    if (own) assertKindName(crd);
     if (own && kinds.some((other) => other.crd.metadata.name === crd.metadata.name))
       throw new DocumentError(`CustomResourceDefinition "${crd.metadata.name}" occurs twice; remove one`);
     const served = versions.filter((version) => version.served);
@@ -102,6 +104,15 @@ function readComplete(written: CustomResourceDefinition): CustomResourceDefiniti
   const odd = crd.spec.versions.find(({ name }) => !/^[a-z]([-a-z\d]{0,61}[a-z\d])?$/.test(name));
   if (odd !== undefined) throw new DocumentError(`${subject}: version "${odd.name}" must be a DNS label, such as v1`);
   return crd;
+}
+
+/** The API server would reject the CRD that the token carries. */
+function assertKindName({ metadata, spec: { names } }: CustomResourceDefinition): void {
+  if (isDns1035Label(names.kind.toLowerCase())) return;
+  const rule = 'use at most 63 letters, digits and "-", start with a letter, and do not end with "-"';
+  throw new DocumentError(
+    `CustomResourceDefinition "${metadata.name}" spec.names.kind: ${JSON.stringify(names.kind)} is not a valid kind; ${rule}`,
+  );
 }
 
 function printInterface(

@@ -100,6 +100,7 @@ export class Volume extends Fluent<V1Volume> {
     path: string,
     options: {
       readonly type?:
+        | ''
         | 'BlockDevice'
         | 'CharDevice'
         | 'Directory'
