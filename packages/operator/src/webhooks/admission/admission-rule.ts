@@ -30,8 +30,9 @@ export interface WebhookOptions<On extends Operation = Operation> {
   /** Label selector of the objects, such as `'example.com/inject=true'`. An update matches if its old or its new object does. @default all */
   readonly labels?: string;
   /**
-   * Only objects in these namespaces. This is the only way to include `kube-system`, `kube-node-lease` or the operator's own namespace.
-   * @default those of `.namespaces()` or `.namespaceSelector()`, otherwise all but these three
+   * Only objects in these namespaces. This is the only way to include `kube-system`, `kube-node-lease`, the operator's own namespace,
+   * or a namespace with the label `kubernetes.azure.com/managedby=aks`.
+   * @default those of `.namespaces()` or `.namespaceSelector()`, otherwise all but these
    */
   readonly namespaces?: readonly string[];
   /** Label selector of the objects' namespaces, such as `'team=shop'`. @default as for `namespaces` */
