@@ -10,6 +10,7 @@ import { build, type Plugin } from 'esbuild';
 import { writeBundledLibraries } from '../../scripts/release/bundled-libraries.ts';
 import { writeDeclarations } from '../../scripts/release/declarations.ts';
 import { lessOfUndici } from '../../scripts/release/less-of-undici.ts';
+import { editSourceMap, oneLineLower, withoutLibrarySources } from '../../scripts/release/source-maps.ts';
 
 interface Manifest {
   readonly name: string;
@@ -109,6 +110,7 @@ const { metafile } = await build({
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
+  sourcemap: true, // Node reads the maps only with --enable-source-maps
   define: { __dirname: 'import.meta.dirname' },
   plugins: [runtimeParts, lessOfUndici, modules],
   metafile: true,
@@ -125,7 +127,9 @@ for (const entry of [...entries.keys(), ...commands.keys()]) {
     file,
     readFileSync(file, 'utf8').replace(/^(#!.*\n)?/, (first) => first + check),
   );
+  editSourceMap(`${file}.map`, oneLineLower);
 }
+for (const file of globSync('**/*.js.map', { cwd: dist })) editSourceMap(join(dist, file), withoutLibrarySources);
 
 const header = '/// <reference types="node" />\n';
 writeDeclarations({ root: join(root, 'packages'), dist, entries, sources, header });

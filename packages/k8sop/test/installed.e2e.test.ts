@@ -42,6 +42,14 @@ describe('the installed package k8sop', () => {
     expect(list).toContain('pkg:npm/undici@');
   });
 
+  it('names its TypeScript sources in a stack trace only with --enable-source-maps', async () => {
+    const script = `import { Deployment } from 'k8sop/builders';
+      new Deployment('Not a name').toJSON();`;
+    const frame = /node_modules\/k8sop\/packages\/builders\/src\/.*\.ts:\d+/;
+    expect((await project.module(script, '--enable-source-maps')).stderr).toMatch(frame);
+    expect((await project.module(script)).stderr).not.toMatch(frame);
+  });
+
   it('has one copy of each class, whichever entry it comes from, and for require too', async () => {
     const script = `import { createRequire } from 'node:module';
       import { Operator, RaftConfig, StatusError } from 'k8sop';
