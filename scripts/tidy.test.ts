@@ -1,8 +1,10 @@
 /** Rules of the tree that no linter knows. Each looks at what git tracks. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 
 const root = resolve(import.meta.dirname, '..');
 const tracked = execFileSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' })
@@ -35,12 +37,20 @@ const template = 'apps/webapp-operator/package.json';
 /** Dependencies that users' programs import as well: with a range, they and k8sop get one copy. */
 const met = ['@types/node', 'prom-client', 'typebox'];
 const isManifest = (file: string): boolean => basename(file) === 'package.json' && file !== template;
-const exact = /^(\d+\.\d+\.\d+|workspace:\*|npm:.*@\d+\.\d+\.\d+)$/;
+const exact = /^(\d+\.\d+\.\d+|workspace:(\*|\d+\.\d+\.\d+)|catalog:|npm:.*@\d+\.\d+\.\d+)$/;
 function looseVersions(file: string): string[] {
   const { dependencies = {}, devDependencies = {} } = JSON.parse(read(file)) as Record<string, Record<string, string>>;
   return Object.entries({ ...dependencies, ...devDependencies })
     .filter(([name, version]) => !exact.test(version) && !met.includes(name))
     .map(([name, version]) => `${file}: ${name} ${version}`);
+}
+
+/** The files of a tsconfig.json that are below it. An editor looks for a file's project in the folders above that file. */
+function filesOfProject(config: string): string[] {
+  const folder = resolve(root, dirname(config));
+  const { config: json } = ts.parseConfigFileTextToJson(config, read(config));
+  const { fileNames } = ts.parseJsonConfigFileContent(json, ts.sys, folder);
+  return fileNames.filter((file) => file.startsWith(join(folder, '/')));
 }
 
 describe('the tree', () => {
@@ -79,7 +89,19 @@ describe('the tree', () => {
     expect(sources.filter(isSource).filter((file) => !opensWithConcept(file))).toEqual([]);
   });
 
+  it('has a project for each TypeScript file', () => {
+    const inProjects = new Set(tracked.filter((file) => basename(file) === 'tsconfig.json').flatMap(filesOfProject));
+    const files = tracked.filter((file) => file.endsWith('.ts'));
+    expect(files.filter((file) => !inProjects.has(resolve(root, file)))).toEqual([]);
+  });
+
   it('pins everything that it runs on', () => {
     expect(tracked.filter(isManifest).flatMap(looseVersions)).toEqual([]);
+  });
+
+  it('bundles into k8sop the versions of the catalog, with which the packages are tested', () => {
+    const { catalog } = parse(read('pnpm-workspace.yaml'));
+    const { typebox: _, ...bundled } = catalog; // the root has a range, and the lockfile pins it
+    expect(JSON.parse(read('package.json')).devDependencies).toMatchObject(bundled);
   });
 });

@@ -43,9 +43,9 @@ const shorter: Plugin = {
       keep_classnames: true,
       keep_fnames: true,
       format: { ascii_only: true }, // non-ASCII source takes longer to parse
-      sourceMap: { content: map as SourceMapOptions['content'] },
+      sourceMap: { content: map as NonNullable<SourceMapOptions['content']> },
     });
-    return { code: shortCode, map: shortMap };
+    return { code: shortCode, map: shortMap ?? null };
   },
 };
 

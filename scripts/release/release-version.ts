@@ -1,53 +1,62 @@
-/** One version for all packages: where it is written, and how changesets become its section of CHANGELOG.md. */
-import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** `changeset version` with a version that the caller chooses, and the names of the packed files in the manual. */
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { applyReleasePlan } from '@changesets/apply-release-plan';
+import { assembleReleasePlan } from '@changesets/assemble-release-plan';
+import { readConfig } from '@changesets/config';
+import { readChangesets } from '@changesets/read';
+import { getPackages } from '@manypkg/get-packages';
 
-const manifests = ['package.json', 'packages/*/package.json', 'packages/k8sop/create/package.json'];
-/** The files that name the packed file. */
+type Changeset = Awaited<ReturnType<typeof readChangesets>>[number];
+
+/** The files that name a packed file. */
 const mentions = ['README.md', 'docs/**/*.md', 'packages/*/README.md', 'apps/*/package.json'];
 const version = String.raw`\d+\.\d+\.\d+`;
-const inManifest = new RegExp(`(?<=^ +"(?:version|k8sop)": ")${version}(?=")`, 'gm');
 const inFileName = new RegExp(`(?<=k8sop[-a-z]*-)${version}(?=\\.tgz)`, 'g');
 
-/** The changelog's heading for a changeset, by the changeset's highest level. */
-const headings = { major: 'What you must do', minor: 'New', patch: 'Fixed' };
-
-function places(root: string): { file: string; text: string; pattern: RegExp }[] {
-  const found = (globs: string[], pattern: RegExp) =>
-    globSync(globs, { cwd: root }).map((file) => ({ file, text: readFileSync(join(root, file), 'utf8'), pattern }));
-  return [...found(manifests, inManifest), ...found(mentions, inFileName)];
-}
-
-/** The files that name another version than `wanted`. */
+/** The files that name a packed file of another version than `wanted`. */
 export function filesWithOtherVersion(root: string, wanted: string): string[] {
-  return places(root)
-    .filter(({ text, pattern }) => text.match(pattern)?.some((found) => found !== wanted))
-    .map(({ file }) => file);
+  return globSync(mentions, { cwd: root }).filter((file) =>
+    readFileSync(join(root, file), 'utf8')
+      .match(inFileName)
+      ?.some((found) => found !== wanted),
+  );
 }
 
 export function pendingChangesets(root: string): string[] {
   return globSync('.changeset/*.md', { cwd: root }).sort();
 }
 
-/** Writes `next` everywhere, and moves the changesets into a new section at the top of CHANGELOG.md. */
-export function setVersion(root: string, next: string): void {
+/** Writes `next` everywhere, and moves the changesets into the changelogs. After `changeset version`, only the file names are left to do. */
+export async function setVersion(root: string, next: string): Promise<void> {
   if (!new RegExp(`^${version}$`).test(next)) throw new Error(`--version ${next} must look like 1.2.3`);
+  const current = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
+  if (next !== current || pendingChangesets(root).length > 0) await applyChangesets(root, next);
+  for (const file of filesWithOtherVersion(root, next)) {
+    writeFileSync(join(root, file), readFileSync(join(root, file), 'utf8').replaceAll(inFileName, next));
+  }
+}
+
+async function applyChangesets(root: string, next: string): Promise<void> {
   const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8');
-  if (changelog.includes(`\n## ${next}\n`)) throw new Error(`CHANGELOG.md already has ${next}`);
-  const changesets = pendingChangesets(root).map((file) => {
-    const [, head = '', body = ''] = /^---\n([^]*?)---\n([^]*)$/.exec(readFileSync(join(root, file), 'utf8')) ?? [];
-    const level = Object.keys(headings).find((name) => new RegExp(`: ['"]?${name}`).test(head));
-    if (level === undefined) throw new Error(`${file} has no level; write it with npx changeset`);
-    return { file, level, item: `- ${body.trim().replaceAll(/\n(?=.)/g, '\n  ')}\n` };
-  });
-  const sections = Object.entries(headings).map(([level, heading]) => {
-    const items = changesets.filter((one) => one.level === level).map(({ item }) => item);
-    return items.length === 0 ? '' : `\n### ${heading}\n\n${items.join('')}`;
-  });
-  writeFileSync(
-    join(root, 'CHANGELOG.md'),
-    changelog.replace(/\n(?=## )/, () => `\n## ${next}\n${sections.join('')}\n`),
+  if (changelog.includes(`\n## ${next}\n`)) throw new Error(`CHANGELOG.md already has ${next}; choose a later version`);
+  const packages = await getPackages(root);
+  const { config, errors } = await readConfig(root, packages);
+  if (config === undefined) throw new Error(`.changeset/config.json is invalid: ${errors.join('; ')}`);
+  const changesets = (await readChangesets(root)).map(alsoForK8sop);
+  const plan = assembleReleasePlan(changesets, packages, config, undefined);
+  if (plan.releases.length === 0) throw new Error('there is no changeset to release; add one with pnpm changeset');
+  const releases = plan.releases.map((release) =>
+    release.type === 'none' ? release : { ...release, newVersion: next },
   );
-  for (const { file, text, pattern } of places(root)) writeFileSync(join(root, file), text.replaceAll(pattern, next));
-  for (const { file } of changesets) rmSync(join(root, file));
+  await applyReleasePlan({ ...plan, releases }, packages, config);
+}
+
+/** The package `k8sop` contains all others, so its changelog gets every note, at the note's highest level. */
+function alsoForK8sop(changeset: Changeset): Changeset {
+  const levels = changeset.releases.map(({ type }) => type);
+  const type = (['major', 'minor', 'patch'] as const).find((level) => levels.includes(level));
+  if (type === undefined) return changeset;
+  const others = changeset.releases.filter(({ name }) => name !== 'k8sop');
+  return { ...changeset, releases: [...others, { name: 'k8sop', type }] };
 }

@@ -1,8 +1,9 @@
 /**
  * Everything that publishing takes. Without `--publish` it is a dry run, which writes to no registry and creates no tag.
  *
- *     npm run release -- --version 1.2.3    sets the version and writes its changelog; review and commit the result
- *     npm run release                       checks the tree, runs the tests, packs every package, and tries npm publish on each
+ *     npm run release -- --version 1.2.3    lets changesets write this version and its changelogs; review and commit the result
+ *     npm run release                       checks the tree, lists outdated bundled libraries, runs the tests, packs every
+ *                                           package, and tries npm publish on each
  *     npm run release -- --publish          the same, but publishes, and tags the commit
  *     npm run release -- --skip-tests       for a commit that CI has passed
  */
@@ -12,16 +13,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildPackages, pack, publishedPackages, root, runQuietly } from '../packages.ts';
+import { outdatedLibraries } from './outdated-libraries.ts';
 import { filesWithOtherVersion, pendingChangesets, setVersion } from './release-version.ts';
 
 try {
   const { values } = parseArgs({
     options: { version: { type: 'string' }, publish: { type: 'boolean' }, 'skip-tests': { type: 'boolean' } },
   });
-  if (values.version === undefined) release(values.publish === true, values['skip-tests'] === true);
+  if (values.version === undefined) await release(values.publish === true, values['skip-tests'] === true);
   else if (values.publish) throw new Error('--version and --publish exclude each other; commit the new version first');
   else {
-    setVersion(root, values.version);
+    await setVersion(root, values.version);
     console.log(`The version is ${values.version}. Review CHANGELOG.md, commit, and run npm run release.`);
   }
 } catch (error) {
@@ -29,9 +31,10 @@ try {
   process.exitCode = 1;
 }
 
-function release(isReal: boolean, skipsTests: boolean): void {
+async function release(isReal: boolean, skipsTests: boolean): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
   assertReleasable(version);
+  await listOutdatedLibraries();
   if (!skipsTests)
     for (const tier of ['test', 'test:e2e', 'test:versions', 'test:cluster']) runVisibly('npm', 'run', tier);
   buildPackages();
@@ -62,7 +65,9 @@ function release(isReal: boolean, skipsTests: boolean): void {
 function assertReleasable(version: string): void {
   const git = (...args: string[]): string => runQuietly(root, 'git', ...args);
   const problems = [
-    ...filesWithOtherVersion(root, version).map((file) => `${file} names another version than ${version}`),
+    ...filesWithOtherVersion(root, version).map(
+      (file) => `${file} names another version than ${version}; run npm run release -- --version ${version}`,
+    ),
     ...pendingChangesets(root).map((file) => `${file} is not in the changelog; run npm run release -- --version X.Y.Z`),
   ];
   if (!readFileSync(join(root, 'CHANGELOG.md'), 'utf8').includes(`\n## ${version}\n`)) {
@@ -72,6 +77,12 @@ function assertReleasable(version: string): void {
   if (git('tag', '--list', `v${version}`) !== '')
     problems.push(`the tag v${version} exists; set a new version with --version`);
   if (problems.length > 0) throw new Error(problems.join('\n  '));
+}
+
+async function listOutdatedLibraries(): Promise<void> {
+  runQuietly(root, process.execPath, 'packages/k8sop/build.ts');
+  const { components } = JSON.parse(readFileSync(join(root, 'dist/bundled.cdx.json'), 'utf8'));
+  for (const line of await outdatedLibraries(components)) console.log(line);
 }
 
 function isPublished(id: string): boolean {

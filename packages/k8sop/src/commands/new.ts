@@ -110,19 +110,22 @@ async function writeProject(folder: string, project: Project): Promise<void> {
 
   const { description: _, license: __, ...base } = readManifest(join(root, 'apps', template));
   const { test, typecheck } = base.scripts ?? {};
-  const tools = Object.entries(readManifest(join(root, 'apps', from)).devDependencies ?? {});
   const manifest = {
     ...base,
     name,
     scripts: start === 'operator' ? base.scripts : { start: start.script, test, typecheck },
     dependencies: { k8sop: await dependencyOn(root, folder) },
-    devDependencies: {
-      ...base.devDependencies,
-      ...Object.fromEntries(tools.filter(([tool]) => !tool.startsWith('@k8sop/'))),
-    },
+    devDependencies: { ...base.devDependencies, ...testLibrariesOf(root, from) },
   };
   await writeFile(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   await writeFile(join(folder, '.gitignore'), 'node_modules/\n');
+}
+
+/** A sample takes its versions from the workspace's catalog, which the manifest at `root` repeats. */
+function testLibrariesOf(root: string, sample: string): Readonly<Record<string, string>> {
+  const needed = readManifest(join(root, 'apps', sample)).devDependencies ?? {};
+  const versions = Object.entries(readManifest(root).devDependencies ?? {});
+  return Object.fromEntries(versions.filter(([library]) => needed[library] === 'catalog:'));
 }
 
 /** Turns the template's project into one with these files. */
@@ -156,6 +159,8 @@ function adapted(file: string, original: string, { name, from, ha }: Project): s
   if (file === 'README.md') {
     return text
       .replace(/\n## In this repository\n[^]*/, '')
+      .replaceAll(/^In this repository, .*\n\n/gm, '')
+      .replace(/^pnpm install.*/m, 'npm install')
       .replaceAll(/\[([^\]]*)\]\(\.\.\/[^)]*\)/g, '$1')
       .replaceAll(' --conditions=@k8sop/source', '');
   }
