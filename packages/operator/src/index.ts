@@ -79,6 +79,10 @@ export {
   type StatusOf,
   TerminalError,
   type Trigger,
+  type ReconcileReport,
+  type ReportedAction,
+  type ReportedChange,
+  type ReportedLoop,
 } from '@k8sop/runtime';
 export type { DeployOptions } from './manifests/deploy-options.ts';
 export type {

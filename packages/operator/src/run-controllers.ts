@@ -9,6 +9,7 @@ import {
   HttpKubeClient,
   type Logger,
   Manager as RuntimeManager,
+  observeWrites,
   type ManagedController,
   openClusterAuth,
   openGate,
@@ -177,7 +178,12 @@ async function runElected(
     onInformer: (informer) => storedObjects.watch(informer),
   });
   const serving = settings.webhooks?.serving;
-  const writer = new ConsistentWriter({ ...ports, informers, ownWrites });
+  const writer = new ConsistentWriter({
+    ...ports,
+    client: observeWrites(ports.client, informers),
+    informers,
+    ownWrites,
+  });
   const { gate, replicated = noReplication, liveChecks = [], readyChecks = [], pages = {} } = election;
   const { drainTimeoutMs } = settings;
   const probes = probesFor(settings.probes, environment);

@@ -45,8 +45,20 @@ export type { ObjectKey } from './object/object-key.ts';
 export type { ResourceKind } from './object/resource-kind.ts';
 export type { PacingOptions } from './queue/pacing.ts';
 export type { Trigger, TriggerReason } from './queue/trigger.ts';
+export type {
+  ReconcileReport,
+  ReportedAction,
+  ReportedChange,
+  ReportedLoop,
+} from './controller/report/reconcile-report.ts';
 
 // For implementers
+export { describeFields, type FieldChange, fieldChanges, fieldName } from './object/field-changes.ts';
+export { contentChanges, heldPods, rollsPods, statusChanges } from './object/object-changes.ts';
+export { describeLoop } from './controller/report/loop-detector.ts';
+export { observeWrites } from './controller/report/observe-writes.ts';
+export { describeAction, titleOf as reportedTitle } from './controller/report/reconcile-report.ts';
+export { devChannelName, type ReportWithValues } from './controller/report/reconcile-reporter.ts';
 export { type Clock, sleep, systemClock, type Timer } from './clock.ts';
 export type { LogFields, Logger } from './logger.ts';
 export { silentLogger } from './logger.ts';

@@ -29,6 +29,7 @@ export function alertsOf(deployment: Deployment, pods: string, { by, webhooks }:
 
 function controllerAlerts(pods: string): readonly Alert[] {
   const lag = `rate(k8sop_event_loop_lag_seconds_bucket{${pods}}[10m])`;
+  const unready = `k8sop_objects{${pods},condition="Ready",status=~"False|Unknown"}`;
   return [
     {
       alert: 'ReconcileFailing',
@@ -36,6 +37,13 @@ function controllerAlerts(pods: string): readonly Alert[] {
       expr: `sum by (namespace, controller) (increase(controller_runtime_reconcile_errors_total{${pods}}[7m])) > 0`,
       wait: '15m',
       summary: 'reconciles have kept failing for 15 minutes',
+    },
+    {
+      alert: 'ObjectsNotReady',
+      // Only the leader has the series. The window spans a failover, which must not restart the wait.
+      expr: `max by (namespace, controller) (max_over_time(${unready}[2m])) > 0`,
+      wait: '15m',
+      summary: 'objects have not been ready for 15 minutes',
     },
     {
       alert: 'ReconcileStuck',

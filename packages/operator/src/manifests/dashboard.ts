@@ -49,6 +49,13 @@ function panelsOf(pods: string): readonly Panel[] {
   });
   return [
     {
+      title: 'Objects',
+      unit: 'short',
+      queries: {
+        '{{controller}} {{condition}}={{status}}': `max by (controller, condition, status) (k8sop_objects{${pods}}) > 0`,
+      },
+    },
+    {
       title: 'Reconciles',
       unit: 'ops',
       queries: { '{{controller}} {{result}}': rate('controller, result', 'controller_runtime_reconcile_total') },

@@ -2,13 +2,13 @@
  * Entry `@k8sop/operator/plan`: the parts of the command `k8sop plan`. This entry is internal: it exists for that command, and the
  * manual does not cover it. Its released names keep working. Tests use `planUpdate` of `@k8sop/operator/testing`.
  */
+export { describeFields, fieldChanges } from '@k8sop/runtime';
 export { openDefaultLogger } from '../default-logger.ts';
 export { readEnvironment } from '../env.ts';
 export { finalizersAnnotation, namespaceSelectorsAnnotation } from '../manifests/scope-annotations.ts';
 export { electionRoles, keepsElection, lockOf } from '../manifests/election-role.ts';
 export { permissionWarnings } from '../manifests/group-warnings.ts';
 export { withoutBaseline } from './baseline.ts';
-export { describeFields, fieldChanges } from './findings/field-changes.ts';
 export { assertHarmlessEntries } from './findings/harmless.ts';
 export { SecretMask } from './findings/secret-mask.ts';
 export { ClusterReader } from './input/cluster-reader.ts';

@@ -1,5 +1,7 @@
 /** The result of a plan: what a new version of an operator would do to the objects of a cluster. */
-import type { KubeObject } from '@k8sop/runtime';
+import type { FieldChange, KubeObject } from '@k8sop/runtime';
+
+export type { FieldChange };
 
 /** What an upgrade does to one object. */
 export type PlanAction =
@@ -16,7 +18,7 @@ export type PlanAction =
   | 'drops'
   /** The object's last reconcile failed, the cluster denies the write, or the release leaves the object broken. */
   | 'fails'
-  /** The object's reconciles write again and again without time passing. */
+  /** The object's reconciles write again and again without time passing, or keep changing a child that triggers them. */
   | 'loops'
   | 'creates'
   | 'changes'
@@ -24,14 +26,6 @@ export type PlanAction =
   | 'status'
   /** The plan cannot predict this, or does not know it to be harmless. */
   | 'unknown';
-
-/** One field that differs. `before` is absent if the field is added, and `after` is absent if it is removed. */
-export interface FieldChange {
-  /** Such as `spec.template.spec.containers[app].image`. */
-  readonly path: string;
-  readonly before?: unknown;
-  readonly after?: unknown;
-}
 
 /** Names an object. */
 export interface PlanSubject {

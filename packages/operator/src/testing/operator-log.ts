@@ -1,15 +1,27 @@
-/** Keeps the newest warnings and errors of an operator, to explain why a condition was not met. */
+/** Keeps the newest reconciles, warnings and errors of an operator, to explain why a condition was not met. */
 import { type LogFields, type Logger, silentLogger } from '@k8sop/runtime';
 
 const maxLines = 5;
+const maxReconciles = 5;
 /** Per line: an API server that forbids a role lists every missing permission. */
 const shownChars = 1_000;
+/** Fields that differ with each retry. */
+const ofOneReconcile = new Set(['reconcileId', 'attempt', 'retryInMs', 'durationMs', 'triggers', 'outcome', 'changes']);
+
+/** The fields with which the runtime logs the report of a reconcile. */
+interface ReconcileLine {
+  readonly key: string;
+  readonly outcome: string;
+  readonly triggers: readonly string[];
+  readonly changes?: readonly string[];
+}
 
 export class OperatorLog {
   readonly logger: Logger;
   /** Controllers that have logged their start. */
   leadingCount = 0;
   #newest: readonly string[] = [];
+  #reconciles: readonly ReconcileLine[] = [];
 
   /** Forwards every line to `next`, the logger that the operator was given. */
   constructor(next: Logger = silentLogger) {
@@ -27,23 +39,39 @@ export class OperatorLog {
     return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
   }
 
-  /** As lines for a message; '' when there were none. */
+  /** The warnings and errors as lines for a message; '' when there were none. */
   get text(): string {
     return this.#newest.map((line) => `\n  the operator logged: ${line}`).join('');
   }
 
+  /** `text`, and the last reconciles with their triggers and changes: the end of a message about a timeout. */
+  get textWithReconciles(): string {
+    const reconciles = this.#reconciles.map((line) => `\n    ${describeReconcile(line).slice(0, shownChars)}`);
+    return reconciles.length === 0 ? this.text : `${this.text}\n  the last reconciles:${reconciles.join('')}`;
+  }
+
+  #keepReconcile(fields: LogFields | undefined): void {
+    if (fields?.['durationMs'] === undefined || !Array.isArray(fields['triggers'])) return;
+    this.#reconciles = [...this.#reconciles, fields as unknown as ReconcileLine].slice(-maxReconciles);
+  }
+
   #listen(next: Logger, context: LogFields): Logger {
     const keep = (msg: string, fields: LogFields = {}): void => {
-      const { reconcileId: _, attempt: __, retryInMs: ___, ...told } = { ...context, ...fields }; // they differ with each retry
-      const details = JSON.stringify(told, (_key, value: unknown) =>
+      this.#keepReconcile(fields);
+      const lasting = Object.entries({ ...context, ...fields }).filter(([name]) => !ofOneReconcile.has(name));
+      const details = JSON.stringify(Object.fromEntries(lasting), (_key, value: unknown) =>
         value instanceof Error ? withSourceLine(value) : value,
       );
       const line = `${msg} ${details}`.slice(0, shownChars);
       this.#newest = [...this.#newest.filter((earlier) => earlier !== line), line].slice(-maxLines);
     };
     return {
-      debug: (msg, fields) => next.debug(msg, fields),
+      debug: (msg, fields) => {
+        this.#keepReconcile(fields);
+        next.debug(msg, fields);
+      },
       info: (msg, fields) => {
+        this.#keepReconcile(fields);
         if (msg === 'controller leads') this.leadingCount += 1;
         next.info(msg, fields);
       },
@@ -58,6 +86,10 @@ export class OperatorLog {
       child: (fields) => this.#listen(next.child(fields), { ...context, ...fields }),
     };
   }
+}
+
+function describeReconcile({ key, outcome, triggers, changes = ['no change'] }: ReconcileLine): string {
+  return `${key} ${outcome}, because ${triggers.join(' and ')}: ${changes.join('; ')}`;
 }
 
 /** The error's message, preceded by the stack frame in the author's own files that it comes from. */

@@ -218,7 +218,7 @@ export class TestObjects {
     const shown = last === undefined ? 'it does not exist' : JSON.stringify({ ...last, metadata }).slice(0, shownChars);
     return new RuntimeError(
       'WAIT_TIMEOUT',
-      `${subject} ${what}\n  within ${limitOf(wait)} ms: ${shown}${this.#log.text}`,
+      `${subject} ${what}\n  within ${limitOf(wait)} ms: ${shown}${this.#log.textWithReconciles}`,
     );
   }
 }

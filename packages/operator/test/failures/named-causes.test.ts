@@ -34,7 +34,7 @@ it('records an event with the child, its finalizers and the way out while a dele
 it('names the API whose discovery has failed, and keeps the status code', async () => {
   const failure = Promise.withResolvers<unknown>();
   const bucket = { apiVersion: 'storage.example.org/v1', kind: 'Bucket' };
-  const operator = webApps(async (ctx) => void (await ctx.kindOf(bucket).catch(failure.resolve)));
+  const operator = webApps(async (ctx) => void (await (ctx as Ctx).kindOf(bucket).catch(failure.resolve)));
   await using t = await testOperator(operator.owns(kindsIn('storage.example.org')).adoptExisting(false));
   t.api.inject({ path: '/apis/storage.example.org/v1' }, { status: 403 });
   await t.apply(shop);

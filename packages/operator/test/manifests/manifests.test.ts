@@ -164,6 +164,7 @@ it.each([
     const alerts = [...JSON.stringify(monitored).matchAll(/"alert":"(\w+)"/g)].map(([, name]) => name);
     expect(alerts).toEqual([
       'ReconcileFailing',
+      'ObjectsNotReady',
       'ReconcileStuck',
       'WatchDenied',
       'WatchStalled',

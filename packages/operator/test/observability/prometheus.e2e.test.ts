@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Secret, Service } from '@k8sop/builders';
-import { LeaseElection, Operator, RaftConfig, TlsConfig } from '@k8sop/operator';
+import { Condition, LeaseElection, Operator, RaftConfig, TlsConfig } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { requireProgram } from '../../../apiserver/test/find-program.ts';
 import { freePorts } from '../../../raft-grpc/test/free-ports.ts';
@@ -76,11 +76,11 @@ describe('with Prometheus', () => {
     const [calm, troubled] = [await startWithWebApps(), await startWithWebApps()];
     cleanups.push(() => Promise.all([calm[Symbol.asyncDispose](), troubled[Symbol.asyncDispose]()]));
     await calm.create(paths.webapps, app('shop'));
-    for (const name of ['throws', 'hangs']) await troubled.create(paths.webapps, app(name));
+    for (const name of ['throws', 'hangs', 'unready']) await troubled.create(paths.webapps, app(name));
     troubled.api.inject({ verb: 'list', resource: 'secrets' }, { status: 403 });
     troubled.api.inject({ verb: 'watch', resource: 'services' }, { status: 500 });
 
-    const healthy = webApps(async () => {})
+    const healthy = webApps((ctx) => ctx.setCondition(Condition.ready(true, 'Serving')))
       .requeueAfter('200ms')
       .withLeaderElection(alone(healthyPeer));
     const hang = Promise.withResolvers<void>();
@@ -91,7 +91,10 @@ describe('with Prometheus', () => {
       keyFile: join(secret, 'tls.key'),
       caFile: join(secret, 'ca.crt'),
     };
-    const sick = webApps(({ name }) => (name === 'hangs' ? hang.promise : Promise.reject(new Error('no database'))))
+    const sick = webApps((ctx) => {
+      if (ctx.name === 'unready') return ctx.setCondition(Condition.ready(false, 'WrongImage'));
+      return ctx.name === 'hangs' ? hang.promise : Promise.reject(new Error('no database'));
+    })
       .timeout('100ms')
       .errorRequeue('500ms')
       .owns(Service)

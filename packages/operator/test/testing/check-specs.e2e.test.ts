@@ -243,3 +243,14 @@ describe('checkSpecs', { timeout: 120_000 }, () => {
     );
   });
 });
+
+const expiring = databases(async (ctx, { backup }) => {
+  await (backup ? ctx.apply(new ConfigMap('backup')) : ctx.delete(Database, ctx.name));
+});
+
+it('does not compare a change that comes after the operator has deleted its object', async () => {
+  const { changesNotCompared } = await check(expiring, 'spec.backup');
+  expect(changesNotCompared).toEqual([
+    'spec.backup: true → false and back (the operator has deleted the Database before this change)',
+  ]);
+}, 120_000);

@@ -38,6 +38,9 @@ import { TriggerWatches } from './sources/trigger-watches.ts';
 import { DegradedCondition } from './status/degraded-condition.ts';
 import { Workers } from './loop/workers.ts';
 import { Pause } from './loop/pause.ts';
+import { type ConditionCount, conditionCounts } from './diagnostics/condition-counts.ts';
+import { observeWrites } from './report/observe-writes.ts';
+import { ReconcileReporter } from './report/reconcile-reporter.ts';
 
 /** What a controller needs from its manager. */
 export interface ControllerPorts {
@@ -115,7 +118,9 @@ export class Controller {
       ended: (key) => this.#workers.endWithObject(key),
       observed: (change) => {
         pause.observe(change);
-        if (change.type === 'deleted') this.#triggerWatches.retain(keyTextOf(change.object), []);
+        if (change.type !== 'deleted') return;
+        this.#triggerWatches.retain(keyTextOf(change.object), []);
+        reporter.forget(keyTextOf(change.object));
       },
     });
     this.#triggerWatches = new TriggerWatches({
@@ -127,6 +132,7 @@ export class Controller {
     const advice = new Advice(logger);
     const environment = {
       ...parts,
+      client: observeWrites(ports.client, ports.informers),
       advice,
       reader: new ObjectReader({ ...parts, advice, own: () => this.#sources.informers }),
       recorder: this.#recorder,
@@ -138,13 +144,14 @@ export class Controller {
       triggerWatches: this.#triggerWatches,
     };
     const pause: Pause = new Pause(environment);
+    const reporter: ReconcileReporter = new ReconcileReporter({ ...environment, sources: this.#sources });
     const failures = new FailureReport({ ...environment, sources: this.#sources });
     const degraded =
       spec.degradedCondition === true
         ? new DegradedCondition({ ...environment, failures, sources: this.#sources })
         : undefined;
     const reconciler = new Reconciler(environment, this.#sources, pause);
-    this.#workers = new Workers({ ...parts, failures, degraded, reconciler });
+    this.#workers = new Workers({ ...parts, reporter, failures, degraded, reconciler });
   }
 
   /** Acquires informers and fills the queue; returns immediately, before anything has synced. */
@@ -189,6 +196,11 @@ export class Controller {
   queueStats(): QueueStats {
     const stats = this.#queue.stats();
     return this.#leading > 0 ? stats : { ...stats, ready: 0, readyByPriority: new Map() };
+  }
+
+  /** The cached objects by their conditions. Empty on standby, so that a sum over all replicas counts each object once. */
+  conditionCounts(): readonly ConditionCount[] {
+    return this.#leading > 0 ? conditionCounts(this.#sources.informers[0]?.list() ?? []) : [];
   }
 
   /** Resolves once every informer has synced or is known to be denied, absent or broken. */

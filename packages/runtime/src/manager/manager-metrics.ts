@@ -3,12 +3,14 @@
  */
 
 import type { InformerStatus } from '../cache/informer-registry.ts';
+import type { ConditionCount } from '../controller/diagnostics/condition-counts.ts';
 import type { QueueStats } from '../queue/work-queue.ts';
 import { declareProcessMetrics } from './process-metrics.ts';
 import type { PrometheusMetrics } from './prometheus-metrics.ts';
 
 export interface ManagerMetricsSource {
   readonly queues: () => readonly { readonly name: string; readonly stats: QueueStats }[];
+  readonly objects: () => readonly { readonly name: string; readonly counts: readonly ConditionCount[] }[];
   readonly leading: () => boolean;
   /** Name of the leader election, if there is one. */
   readonly election: string | undefined;
@@ -41,6 +43,16 @@ export function declareManagerMetrics(
     help: '1 while /readyz responds with 200.',
     labels: [],
     collect: (set) => set(source.ready() ? 1 : 0),
+  });
+  metrics.collectedGauge({
+    name: 'k8sop_objects',
+    help: 'Reconciled objects by the status of Ready and Degraded: True, False, Unknown or None (no such condition). Only the leader has it.',
+    labels: ['controller', 'condition', 'status'],
+    collect: (set) => {
+      for (const { name, counts } of source.objects()) {
+        for (const { count, ...labels } of counts) set(count, { controller: name, ...labels });
+      }
+    },
   });
   declareWatchGauge(metrics, source.informers);
   declareProcessMetrics(metrics);

@@ -112,6 +112,11 @@ export class Manager {
     const onLag = declareManagerMetrics(ports.metrics, {
       queues: () =>
         this.#controllers.map(({ controller }) => ({ name: controller.spec.name, stats: controller.queueStats() })),
+      objects: () =>
+        this.#controllers.map(({ controller }) => ({
+          name: controller.spec.name,
+          counts: controller.conditionCounts(),
+        })),
       leading: () => ports.gate.current !== undefined && !this.#isBlocked(),
       election: options.election,
       ready: () => [...this.#readyChecks(), ...(options.readyChecks ?? [])].every((ready) => ready.check().ok),

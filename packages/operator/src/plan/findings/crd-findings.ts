@@ -1,12 +1,11 @@
 /** What a new CRD does to the objects that are stored already. The API server does not check them when the CRD is applied. */
 import { schemaReader } from '@k8sop/apiserver';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
-import type { KubeObject } from '@k8sop/runtime';
+import { fieldChanges, type KubeObject } from '@k8sop/runtime';
 import { conversionFailureOf } from '../../webhooks/conversion-annotations.ts';
 import { type FieldChange, type Finding, note, type PlanAction, pluralOf, subjectOf } from '../plan.ts';
 import type { OwnVersions } from '../simulation/own-versions.ts';
 import type { DraftFinding } from './draft-finding.ts';
-import { fieldChanges } from './field-changes.ts';
 import type { Harmless } from './harmless.ts';
 
 export interface CrdUpdate {

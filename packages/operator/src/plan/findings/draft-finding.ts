@@ -1,8 +1,7 @@
 /** The last step of every finding: masks Secret values, and only then describes the fields, so that no summary shows a part of one. */
-import type { KubeObject } from '@k8sop/runtime';
+import { describeFields, type KubeObject } from '@k8sop/runtime';
 import { isSecret } from '../input/snapshot.ts';
 import type { FieldChange, Finding } from '../plan.ts';
-import { describeFields } from './field-changes.ts';
 import { maskedValue, type SecretMask } from './secret-mask.ts';
 
 /** Stands for the description of the fields while the rest of a summary is masked. */

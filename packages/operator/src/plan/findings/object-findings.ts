@@ -1,17 +1,13 @@
 /** Classifies what happened to one object during a plan. */
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
-import type { KubeObject, StatusCause } from '@k8sop/runtime';
+import { contentChanges, heldPods, type KubeObject, rollsPods, type StatusCause, statusChanges } from '@k8sop/runtime';
 import { groupKind } from '../identity.ts';
 import { lastAppliedAnnotation } from '../input/snapshot.ts';
 import { type FieldChange, type PlanAction, subjectOf } from '../plan.ts';
 import type { ObjectHistory, WrittenObject } from '../simulation/change-log.ts';
 import type { DraftFinding } from './draft-finding.ts';
-import { fieldChanges } from './field-changes.ts';
 
 const rolling = new Set(['Deployment.apps', 'StatefulSet.apps', 'DaemonSet.apps']);
-/** These change with every write or every new leader. */
-const bookkeeping =
-  /\.lastTransitionTime$|^metadata\.annotations\["k8sop\.dev\/fence"\]$|^status.*\.observedGeneration$/;
 
 const described = (fields: string): string => fields;
 
@@ -59,7 +55,7 @@ export function objectFinding(
   const ownsStatus = [...written.requests.keys()].some((resource) => resource.endsWith('/status')) || isCustom(last);
   const status = ownsStatus ? statusChanges(before, last) : [];
   const all = [...fields, ...status];
-  if (restartsPods(history)) {
+  if (history.templateChanges > 0 && rollsPods(before, last)) {
     const inTemplate = ({ path }: FieldChange): number => Number(path.startsWith('spec.template.'));
     const cause = all.some(inTemplate) ? described : () => 'the pod template changes and changes back';
     const times = history.templateChanges > 1 ? ` (${history.templateChanges} times)` : '';
@@ -96,38 +92,11 @@ function isCustom({ apiVersion }: KubeObject): boolean {
   return /\..*\//.test(apiVersion) && !apiVersion.includes('.k8s.io/');
 }
 
-function restartsPods({ before, last, templateChanges }: ObjectHistory): boolean {
-  const hasPods = (before as V1Deployment).spec?.replicas !== 0 && (last as V1Deployment).spec?.replicas !== 0;
-  return rolling.has(groupKind(last)) && templateChanges > 0 && hasPods && heldPods(last) < Number.POSITIVE_INFINITY;
-}
-
-/** How many pods a workload keeps from being updated. */
-function heldPods(workload: KubeObject): number {
-  const { paused, updateStrategy } = Object(workload).spec ?? {};
-  if (paused === true || updateStrategy?.type === 'OnDelete') return Number.POSITIVE_INFINITY;
-  return updateStrategy?.rollingUpdate?.partition ?? 0;
-}
-
 /** Whether pods of an older revision were held, and no longer are. */
 function releasesPods(before: KubeObject, last: KubeObject): boolean {
   if (!rolling.has(groupKind(last)) || heldPods(last) >= heldPods(before)) return false;
   const { replicas, currentNumberScheduled, updatedReplicas, updatedNumberScheduled } = Object(before).status ?? {};
   return (updatedReplicas ?? updatedNumberScheduled ?? 0) < (replicas ?? currentNumberScheduled ?? 0);
-}
-
-function contentChanges(before: Partial<KubeObject>, after: KubeObject): readonly FieldChange[] {
-  const [one, other] = [before, after].map((object) => {
-    const { apiVersion: _, kind: __, status: ___, metadata, ...content } = object as KubeObject & { status?: unknown };
-    const { labels, annotations, finalizers, ownerReferences } = metadata ?? {};
-    return { ...content, metadata: { labels, annotations, finalizers, ownerReferences } };
-  });
-  return fieldChanges(one, other).filter(({ path }) => !bookkeeping.test(path));
-}
-
-function statusChanges(before: KubeObject, after: KubeObject): readonly FieldChange[] {
-  return fieldChanges(Object(before).status, Object(after).status, 'status').filter(
-    ({ path }) => !bookkeeping.test(path),
-  );
 }
 
 function withoutBookkeeping(object: KubeObject): KubeObject {

@@ -1,5 +1,5 @@
 /** Findings about reconciles rather than objects: failures, loops, and the reasons why a reconcile cannot be predicted. */
-import { type ControllerSpec, type KubeObject, RequeueError } from '@k8sop/runtime';
+import { type ControllerSpec, describeLoop, type KubeObject, RequeueError } from '@k8sop/runtime';
 import { messageOf } from '../../message-of.ts';
 import { groupKind } from '../identity.ts';
 import { type Finding, note, type PlanSubject, pluralOf } from '../plan.ts';
@@ -31,9 +31,12 @@ export function reconcileFindings({ specs, objects, records, unknowns }: Reconci
   const findings: DraftFinding[] = [...unknowns.entries()].flatMap(([id, reasons]) =>
     [...reasons].map((reason) => note('unknown', id === '' ? `${reason}, outside a reconcile` : reason, subjectOf(id))),
   );
-  for (const [id, { error, stopped, hasWritten }] of records) {
+  for (const [id, { error, stopped, loop, hasWritten }] of records) {
     if (unknowns.has(id)) continue;
-    if (stopped === 'loops') findings.push(note('loops', 'writes again and again without time passing', subjectOf(id)));
+    if (stopped === 'loops') {
+      const summary = loop === undefined ? 'writes again and again without time passing' : describeLoop(loop);
+      findings.push(note('loops', summary, subjectOf(id)));
+    }
     if (error === undefined || stopped !== undefined) continue;
     const message = messageOf(error);
     if (ofNetwork.test(message))

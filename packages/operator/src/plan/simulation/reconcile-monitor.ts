@@ -9,7 +9,9 @@ import {
   currentReconcile,
   type Handler,
   isRuntimeError,
+  type ReconcileReport,
   type ReconcileScope,
+  type ReportedLoop,
   RequeueError,
   TerminalError,
 } from '@k8sop/runtime';
@@ -26,6 +28,8 @@ export interface ObjectRecord {
   hasWritten: boolean;
   /** `loops`: it repeats its writes. `hangs`: a reconcile did not return. Either way, its handler is not called again. */
   stopped: 'loops' | 'hangs' | undefined;
+  /** The loop that the runtime has noticed. It passes through a child, so time passes between its reconciles. */
+  loop: ReportedLoop | undefined;
   /** The simulated instant that `reconciles` counts. */
   instant: number;
   reconciles: number;
@@ -35,7 +39,7 @@ export interface ObjectRecord {
   repeatedWrites: number;
 }
 
-type Trace = ReconcileScope & { readonly error?: unknown };
+type Trace = ReconcileScope & { readonly error?: unknown; readonly report?: ReconcileReport };
 
 const channel = tracingChannel<unknown, Trace>('k8sop:reconcile');
 /** The channel is shared by the whole process, in which a test may run other operators. */
@@ -69,7 +73,7 @@ export class ReconcileMonitor {
         this.#start(id);
         onStart();
       }),
-      asyncEnd: ours((id, { error }) => this.#end(id, error)),
+      asyncEnd: ours((id, trace) => this.#end(id, trace)),
       end: ignore,
       asyncStart: ignore,
       error: ignore,
@@ -136,8 +140,9 @@ export class ReconcileMonitor {
     else Object.assign(record, { progress: this.#progress, repeats: 0, repeatedWrites: 0 });
   }
 
-  #end(id: string, error: unknown): void {
+  #end(id: string, { error, report }: Trace): void {
     this.active--;
+    if (report?.loop !== undefined) Object.assign(this.#recordOf(id), { stopped: 'loops', loop: report.loop });
     if (isRuntimeError(error, 'SHUTTING_DOWN')) return;
     if (isRuntimeError(error, 'REPLICATION_UNAVAILABLE')) this.#unknowns.add(replicatedReason, id);
     // Node 22 reports a denied permission only by this error.
@@ -152,6 +157,7 @@ export class ReconcileMonitor {
       error: undefined,
       hasWritten: false,
       stopped: undefined,
+      loop: undefined,
       instant: -1,
       reconciles: 0,
       progress: -1,

@@ -403,7 +403,7 @@ export class ScenarioRun implements AsyncDisposable {
     const fix = 'a reconcile hangs or keeps triggering the next one; if it is only slow, raise `within`';
     throw new RuntimeError(
       'WAIT_TIMEOUT',
-      `the operator was still busy after ${this.#cluster.withinMs} ms: ${fix}${this.logged}`,
+      `the operator was still busy after ${this.#cluster.withinMs} ms: ${fix}${this.#cluster.log.textWithReconciles}`,
     );
   }
 }

@@ -30,7 +30,7 @@ const periodMs = (maxResyncs + 2) * resyncMs;
 
 /**
  * Applies the specs in consecutive periods, and leaves out the periods of `undefined`. The result ends with the error of the first
- * spec that the API server or a webhook rejects.
+ * spec that the API server or a webhook rejects, or that comes after the operator has deleted the object.
  */
 export async function runSpecs<K extends AnyKind>(
   operator: OperatorSource<K>,
@@ -57,6 +57,8 @@ export async function runSpecs<K extends AnyKind>(
       else await run.replaceSpec(applied, spec);
     } catch (error) {
       if (isDenied(error) || isStatusError(error, 422) || isStatusError(error, 400)) return [...results, error];
+      if (applied !== undefined && isStatusError(error, 404))
+        return [...results, new Error(`the operator has deleted the ${example.kind} before this change`)];
       throw error;
     }
     let outcome = await outcomeAt(0);

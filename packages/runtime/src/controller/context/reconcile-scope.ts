@@ -4,6 +4,7 @@
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
+import type { WriteLog } from '../report/write-log.ts';
 
 /** Identifies a reconcile. */
 export interface ReconcileScope {
@@ -13,14 +14,19 @@ export interface ReconcileScope {
   readonly reconcileId: string;
 }
 
-const storage: AsyncLocalStorage<ReconcileScope> = new AsyncLocalStorage();
+const storage = new AsyncLocalStorage<{ readonly scope: ReconcileScope; readonly writes: WriteLog | undefined }>();
 
 /** The reconcile that the caller runs in; undefined outside a reconcile. */
 export function currentReconcile(): ReconcileScope | undefined {
-  return storage.getStore();
+  return storage.getStore()?.scope;
+}
+
+/** The writes of the reconcile that the caller runs in. */
+export function currentWriteLog(): WriteLog | undefined {
+  return storage.getStore()?.writes;
 }
 
 /** Runs `fn` inside `scope`. */
-export function runInScope<T>(scope: ReconcileScope, fn: () => T): T {
-  return storage.run(scope, fn);
+export function runInScope<T>(scope: ReconcileScope, fn: () => T, writes?: WriteLog): T {
+  return storage.run({ scope, writes }, fn);
 }

@@ -14,6 +14,7 @@ import type { ControllerMetrics } from './controller-metrics.ts';
 import { fingerprintOf, messageWithCauses } from './failure-message.ts';
 import { LoggedDenials } from './logged-denials.ts';
 import { hintFor } from './failure-hints.ts';
+import { hasChangedObjects, logFieldsOf, type ReconcileReport } from '../report/reconcile-report.ts';
 
 const terminatingRemedy =
   'onDelete created an object, which a terminating namespace rejects; let onDelete return without it in that case';
@@ -29,7 +30,7 @@ export interface FailureReportPorts {
 
 export interface FailedReconcile {
   readonly item: QueueItem;
-  readonly reconcileId: string;
+  readonly report: ReconcileReport;
   readonly leadership: Leadership;
   /** Undefined when only a change requeues the object. */
   readonly retryInMs: number | undefined;
@@ -87,23 +88,23 @@ export class FailureReport {
     this.#logged.forget(key);
   }
 
-  #log({ item, reconcileId, retryInMs }: FailedReconcile, failure: Failure, isDeleted: boolean): void {
+  #log({ item, report, retryInMs }: FailedReconcile, failure: Failure, isDeleted: boolean): void {
     const { logger, spec } = this.#ports;
     const { type, error } = failure;
     const isTerminating = type === 'namespaceTerminating';
     const remedy = isTerminating && isDeleted ? terminatingRemedy : hintFor(error, spec);
     const fields = {
-      key: item.key,
-      reconcileId,
+      ...logFieldsOf(report),
       attempt: item.attempt,
       ...(retryInMs === undefined || type === 'interrupted' ? {} : { retryInMs: Math.round(retryInMs) }),
       ...(remedy === undefined ? {} : { remedy }),
       err: error,
     };
+    const repeated = hasChangedObjects(report) ? 'info' : 'debug';
     if (type === 'interrupted') logger.info('reconcile interrupted', fields);
-    else if (this.#isOutage(error)) logger.debug('reconcile failed during an API server outage', fields);
+    else if (this.#isOutage(error)) logger[repeated]('reconcile failed during an API server outage', fields);
     else if (!this.#logged.shouldLog(item.key, error, { ofNamespace: isTerminating && !isDeleted }))
-      logger.debug('reconcile failed as before', fields);
+      logger[repeated]('reconcile failed as before', fields);
     else if (isTerminating && isDeleted) logger.error('onDelete blocks a terminating namespace', fields);
     else if (isTerminating) logger.warn('a namespace is terminating; its objects are not reconciled', fields);
     else if (failure.type === 'requeueError') {

@@ -7,6 +7,7 @@ import type { Clock, Timer } from '../../clock.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import type { Undone } from '../../write/object-writer.ts';
+import { WriteLog } from '../report/write-log.ts';
 
 /** A reconcile that has not settled this long after its signal aborted is stuck. */
 export const stuckAfterMs = 10_000;
@@ -14,6 +15,7 @@ export const stuckAfterMs = 10_000;
 export class ActiveReconcile {
   readonly key: string;
   readonly id: string = randomUUID();
+  readonly writes: WriteLog = new WriteLog();
   /** Whether the author's handler is running for an existing object; `onDelete` continues after the object is gone. */
   handlesObject = false;
   readonly #startedMs: number;

@@ -5,7 +5,6 @@
  * worker continues with other keys); an error affects only its own key.
  */
 
-import { tracingChannel } from 'node:diagnostics_channel';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../clock.ts';
 import { isRuntimeError, type RuntimeError } from '../../errors.ts';
@@ -35,11 +34,14 @@ import { objectDeleted } from '../context/object-existence.ts';
 import { outcomeOfAction, outcomeOfError, type ReconcileOutcome, resultOf } from './reconcile-outcome.ts';
 import type { DegradedCondition } from '../status/degraded-condition.ts';
 import { asError } from './thrown-value.ts';
+import type { ReconcileReporter } from '../report/reconcile-reporter.ts';
+import { type EndedReconcile, type Settled, traceReconcile } from './trace-reconcile.ts';
 
 export interface WorkersOptions {
   readonly spec: ControllerSpec;
   readonly queue: WorkQueue;
   readonly reconciler: Reconciler;
+  readonly reporter: ReconcileReporter;
   readonly failures: FailureReport;
   /** Undefined unless the operator has turned the condition on. */
   readonly degraded: DegradedCondition | undefined;
@@ -59,7 +61,6 @@ const turnBudgetMs = 1;
 const pausedRetryMs = 200;
 const sameNameHint =
   'another process writes under the same name, unless the handler patches what it applies; give each controller of the kind its own name with .named()';
-const reconcileChannel = tracingChannel('k8sop:reconcile');
 
 export class Workers {
   readonly #options: WorkersOptions;
@@ -136,7 +137,7 @@ export class Workers {
 
   /** One pass of the loop. Returns false when the queue is closed or `stop` has aborted. */
   async #processNextItem(leadership: Leadership, stop: AbortSignal, onStuck: () => void): Promise<boolean> {
-    const { queue, spec, random, failures, degraded } = this.#options;
+    const { queue, spec, random, reporter, failures, degraded } = this.#options;
     const item = await queue.take({ signal: stop }).catch(() => undefined);
     if (item === undefined) return false;
 
@@ -145,7 +146,9 @@ export class Workers {
       stuckReport = this.#reportStuck(item, reconcile, leadership);
       onStuck();
     });
-    let outcome = await this.#reconcile(item, reconcile, leadership);
+    const ended = await this.#reconcile(item, reconcile, leadership);
+    const { report } = ended;
+    let { outcome } = ended;
     reconcile.settle();
     if (stuckReport !== undefined) await stuckReport;
     if (degraded !== undefined) outcome = await degraded.update(item, outcome, leadership);
@@ -192,8 +195,13 @@ export class Workers {
     }
     const retryInMs = queue.done(item.key, next);
 
-    if ('error' in outcome) failures.report({ item, reconcileId: reconcile.id, leadership, retryInMs }, outcome);
-    else failures.forget(item.key);
+    if ('error' in outcome) {
+      failures.report({ item, report, leadership, retryInMs }, outcome);
+    } else {
+      failures.forget(item.key);
+      reporter.log(report);
+    }
+    if (report.loop !== undefined) reporter.warnOfLoop(report, report.loop, leadership);
     this.#noteIdle();
     return true;
   }
@@ -215,23 +223,22 @@ export class Workers {
   }
 
   /** Never rejects. */
-  async #reconcile(item: QueueItem, active: ActiveReconcile, leadership: Leadership): Promise<ReconcileOutcome> {
-    const { spec, reconciler } = this.#options;
+  #reconcile(item: QueueItem, active: ActiveReconcile, leadership: Leadership): Promise<EndedReconcile> {
+    const { spec, reconciler, reporter } = this.#options;
     const { key, attempt, triggers } = item;
     const reconcileId = active.id;
-    try {
-      const action = await runInScope({ controller: spec.name, key, reconcileId }, () =>
-        this.#traced(item, reconcileId, () =>
-          reconciler.reconcile(key, { attempt, triggers, active, leadership, reconcileId }),
-        ),
+    const scope = { controller: spec.name, key, reconcileId };
+    const beginning = reporter.begin(item, active);
+    const end = (settled: Settled): EndedReconcile => {
+      const outcome = outcomeOf(settled, active);
+      return { settled, outcome, report: reporter.end(beginning, outcome) };
+    };
+    const reconcile = (): Promise<EndedReconcile> =>
+      reconciler.reconcile(key, { attempt, triggers, active, leadership, reconcileId }).then(
+        (result) => end({ result }),
+        (error: unknown) => end({ error }),
       );
-      const { abortReason } = active;
-      if (abortReason?.code === 'RECONCILE_TIMEOUT' || abortReason?.code === 'OBJECT_DELETED') throw abortReason;
-      return action === 'gone' || action === 'skipped' ? { type: action } : outcomeOfAction(action);
-    } catch (error) {
-      // After an abort the handler's own error is a consequence; the reason of the abort is the cause.
-      return outcomeOfError(active.abortReason ?? asError(error), parseKey(key).namespace);
-    }
+    return runInScope(scope, () => traceReconcile(scope, attempt, reconcile), active.writes);
   }
 
   #end(reconcile: ActiveReconcile, outcome: ReconcileOutcome): void {
@@ -245,11 +252,6 @@ export class Workers {
   #noteIdle(): void {
     if (this.#active.length > this.#stuck.size) return;
     for (const resolve of this.#idleWaiters.splice(0)) resolve();
-  }
-
-  #traced<T>({ key, attempt }: QueueItem, reconcileId: string, fn: () => Promise<T>): Promise<T> {
-    if (!reconcileChannel.hasSubscribers) return fn();
-    return reconcileChannel.tracePromise(fn, { controller: this.#options.spec.name, key, reconcileId, attempt });
   }
 
   #reportFight({ key, triggers }: QueueItem, restored: readonly Undone[]): void {
@@ -310,6 +312,18 @@ export class Workers {
     if (!this.#stuck.delete(key)) return;
     this.#options.metrics.stuck(this.#stuck.size);
     this.#options.logger.warn('stuck reconcile has ended', { key });
+  }
+}
+
+function outcomeOf(settled: Settled, { key, abortReason }: ActiveReconcile): ReconcileOutcome {
+  try {
+    if ('error' in settled) throw settled.error;
+    if (abortReason?.code === 'RECONCILE_TIMEOUT' || abortReason?.code === 'OBJECT_DELETED') throw abortReason;
+    const { result } = settled;
+    return result === 'gone' || result === 'skipped' ? { type: result } : outcomeOfAction(result);
+  } catch (error) {
+    // After an abort the handler's own error is a consequence; the reason of the abort is the cause.
+    return outcomeOfError(abortReason ?? asError(error), parseKey(key).namespace);
   }
 }
 

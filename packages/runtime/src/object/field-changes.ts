@@ -1,7 +1,13 @@
 /** The differences between two objects, field by field, and their description in a few words. */
 import { sameJson } from '@k8sop/builders/syntax';
-import { isJsonObject } from '../../webhooks/json-object.ts';
-import type { FieldChange } from '../plan.ts';
+
+/** One field that differs. `before` is absent if the field is added, and `after` is absent if it is removed. */
+export interface FieldChange {
+  /** Such as `spec.template.spec.containers[app].image`. */
+  readonly path: string;
+  readonly before?: unknown;
+  readonly after?: unknown;
+}
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -12,6 +18,7 @@ const openedMap = /(?:^|\.)(?:metadata|labels|annotations|data|status)$/;
 const shownFields = 3;
 const shownCharacters = 40;
 
+/** The fields that differ. List items are named by their key, if they have one. */
 export function fieldChanges(before: unknown, after: unknown, path = ''): FieldChange[] {
   if (sameJson(before, after)) return [];
   const opens = (value: unknown): boolean => isJsonObject(value) || (value === undefined && openedMap.test(path));
@@ -41,6 +48,10 @@ function itemChanges(before: unknown, after: unknown, path: string): FieldChange
     return sameJson(orders[0], orders[1]) ? changes : [...changes, change(`${path} (order)`, orders[0], orders[1])];
   }
   return undefined;
+}
+
+function isJsonObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function change(path: string, before: unknown, after: unknown): FieldChange {
@@ -80,14 +91,17 @@ export function describeFields(
   return phrases.slice(0, shownFields).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
+/** How people refer to the field at `path`, such as `env REGISTRY_URL`. */
+export function fieldName(path: string): string {
+  return shortNames.reduce((text, [pattern, short]) => text.replace(pattern, short), path);
+}
+
 function describeField({ path, before, after }: FieldChange, values: boolean): string {
-  const name = shortNames.reduce((text, [pattern, short]) => text.replace(pattern, short), path);
+  const name = fieldName(path);
   if (before === undefined) return `${name} added`;
   if (after === undefined) return `${name} removed`;
-  const [from, to] = withoutCommonPath(before, after).map(shortValue);
-  return values && from !== undefined && to !== undefined && from !== to
-    ? `${name}: ${from} → ${to}`
-    : `${name} changed`;
+  const [from, to] = values ? withoutCommonPath(before, after).map(shortValue) : [];
+  return from !== undefined && to !== undefined && from !== to ? `${name}: ${from} → ${to}` : `${name} changed`;
 }
 
 /** `…/db:1` and `…/db:2` for two images of one registry. */

@@ -1,0 +1,229 @@
+/** The report of a reconcile, as the log, the tracing channel and a test's timeout show it. */
+import { tracingChannel } from 'node:diagnostics_channel';
+import { ConfigMap, Container, Deployment, Secret } from '@k8sop/builders';
+import { Condition, type Handler, type HandlerContext, type ReconcileReport } from '@k8sop/operator';
+import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import { seededRandom } from '@k8sop/runtime';
+import { Registry } from 'prom-client';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { WebApp } from '../fixtures/web-app.ts';
+import { CapturedLog, type Line } from '../running-operator.ts';
+import { webApps } from '../web-apps.ts';
+
+const Event = { apiVersion: 'events.k8s.io/v1', kind: 'Event', plural: 'events', namespaced: true } as const;
+const shop = (image: string, replicas = 1) => WebApp.manifest('shop', { spec: { image, replicas } });
+const deploys: Handler<typeof WebApp> = async (ctx) => {
+  const { image, replicas } = ctx.resource.spec;
+  await ctx.apply(new Deployment(ctx.name).replicas(replicas).container(new Container('app', image)));
+  await ctx.setStatus({ image });
+};
+
+interface Observed extends OperatorTest {
+  readonly log: CapturedLog;
+  /** Makes a change, and returns the lines of the reconciles that follow. */
+  linesAfter(change: Promise<unknown>): Promise<readonly Line[]>;
+}
+
+async function observed(operator: ReturnType<typeof webApps>): Promise<Observed> {
+  const log = new CapturedLog();
+  const t = await testOperator(operator.logger(log.logger()), { within: '30s' });
+  await t.idle();
+  const linesAfter = async (change: Promise<unknown>): Promise<readonly Line[]> => {
+    const { length } = log.lines;
+    await change;
+    await log.logged((line) => 'triggers' in line && log.lines.indexOf(line) >= length);
+    await t.idle();
+    return log.lines.slice(length).filter((line) => 'triggers' in line);
+  };
+  return Object.assign(t, { log, linesAfter });
+}
+
+function reportsOnChannel(): readonly ReconcileReport[] {
+  const reports: ReconcileReport[] = [];
+  const { asyncEnd } = tracingChannel('k8sop:reconcile');
+  const keep = (fields: unknown): void => void reports.push((fields as { report: ReconcileReport }).report);
+  asyncEnd.subscribe(keep);
+  onTestFinished(() => void asyncEnd.unsubscribe(keep));
+  return reports;
+}
+
+describe('the log', { timeout: 60_000 }, () => {
+  it('has one info line for each reconcile that changes an object, and debug lines at rest', async () => {
+    await using t = await observed(webApps(deploys).owns(Deployment));
+    expect(await t.linesAfter(t.apply(shop('shop:1')))).toMatchObject([
+      {
+        level: 'info',
+        msg: 'reconciled',
+        key: 'default/shop',
+        outcome: 'reconciled',
+        durationMs: expect.any(Number),
+        triggers: ['it was created'],
+        changes: ['Deployment shop: created', 'WebApp shop: status.image added'],
+      },
+    ]);
+    expect(await t.linesAfter(t.apply(shop('shop:2', 2)))).toMatchObject([
+      {
+        level: 'info',
+        triggers: ['its spec changed'],
+        changes: [
+          'Deployment shop: image changed, spec.replicas changed (restarts pods)',
+          'WebApp shop: status.image changed',
+        ],
+      },
+    ]);
+    expect(await t.linesAfter(t.delete(Deployment, 'shop'))).toMatchObject([
+      { level: 'info', triggers: ['Deployment shop changed'], changes: ['Deployment shop: created'] },
+    ]);
+    const atRest = [...(await t.linesAfter(t.advance('6m'))), ...(await t.linesAfter(t.restart()))];
+    expect(atRest.map(({ level, triggers, changes }) => [level, triggers, changes])).toEqual([
+      ['debug', ['a requeue was due'], undefined],
+      ['debug', ['the controller started'], undefined],
+    ]);
+  });
+
+  it('has a debug line if only the status changed, or if the effect of a write is unknown', async () => {
+    const operator = webApps(async (ctx) => {
+      await ctx.setCondition(Condition.ready(true, 'Serving'));
+      const key = { namespace: ctx.namespace, name: 'unread' };
+      await ctx.client.mergePatch(ConfigMap, key, { data: { a: '1' } }, { signal: ctx.signal });
+    });
+    await using t = await observed(operator);
+    await t.apply(new ConfigMap('unread'));
+    expect(await t.linesAfter(t.apply(shop('shop:1')))).toMatchObject([
+      {
+        level: 'debug',
+        changes: ['WebApp shop: condition Ready added', 'ConfigMap unread: written, with unknown effect'],
+      },
+    ]);
+  });
+
+  it('names a changed Secret without fields', async () => {
+    const operator = webApps(async (ctx) => {
+      await ctx.apply(new Secret(ctx.name).stringData('image', ctx.resource.spec.image));
+    });
+    await using t = await observed(operator.owns(Secret));
+    await t.linesAfter(t.apply(shop('shop:1')));
+    expect(await t.linesAfter(t.apply(shop('shop:2')))).toMatchObject([
+      { level: 'info', changes: ['Secret shop: changed'] },
+    ]);
+  });
+
+  it("has the triggers and the changes in a failure's line", async () => {
+    const operator = webApps(async (ctx) => {
+      await ctx.apply(new ConfigMap(ctx.name));
+      throw new Error('no database');
+    });
+    await using t = await observed(operator.owns(ConfigMap));
+    const [first] = await t.linesAfter(t.apply(shop('shop:1')));
+    expect(first).toMatchObject({
+      level: 'error',
+      msg: 'reconcile failed',
+      outcome: 'failed',
+      triggers: ['it was created'],
+      changes: ['ConfigMap shop: created'],
+    });
+  });
+
+  it('has a line of bounded size for many children, and the channel has them all', async () => {
+    const reports = reportsOnChannel();
+    const operator = webApps(async (ctx) => {
+      await Promise.all(Array.from({ length: 60 }, (_, index) => ctx.apply(new ConfigMap(`page-${index}`))));
+    });
+    await using t = await observed(operator.owns(ConfigMap));
+    const [line] = await t.linesAfter(t.apply(shop('shop:1')));
+    expect(line?.['changes']).toEqual([...Array(10).fill(expect.stringMatching(/: created$/)), 'and 50 more']);
+    expect(reports[0]?.changes).toHaveLength(60);
+  });
+});
+
+it('publishes the report on the channel k8sop:reconcile, with the paths of the fields', async () => {
+  const reports = reportsOnChannel();
+  await using t = await observed(webApps(deploys).owns(Deployment));
+  for (const image of ['shop:1', 'shop:2']) await t.linesAfter(t.apply(shop(image)));
+  expect(reports.at(-1)).toMatchObject({
+    controller: 'webapps.example.com',
+    key: 'default/shop',
+    triggers: [{ reason: 'updated' }],
+    changes: [
+      { action: 'restarts', kind: 'Deployment', fields: ['spec.template.spec.containers[app].image'] },
+      { action: 'status', kind: 'WebApp', fields: ['status.image'] },
+    ],
+  });
+}, 60_000);
+
+/** An operator that copies secrets everywhere, and the secrets that it has handled. Odd seeds cache the data of Secrets. */
+function carelessOperator(seed: number) {
+  const random = seededRandom(seed);
+  const secrets: string[] = [];
+  const newSecret = (): string => {
+    secrets.push(`s3${random.next().toString(36).slice(2)}`);
+    return secrets.at(-1) as string;
+  };
+  const sometimes = (value: string): string | undefined => (random.next() < 0.7 ? value : undefined);
+  const metadataOnly = seed % 2 === 0;
+  const operator = webApps(async (ctx) => {
+    const fromSpec = ctx.resource.spec.image;
+    const fromSecret = atob((await ctx.get(Secret, 'given'))?.data?.['password'] ?? '');
+    const app = new Container('app', fromSpec)
+      .env('PASSWORD', sometimes(fromSecret))
+      .env('URL', sometimes(`db://app:${fromSecret}@db/`))
+      .env('TOKEN', newSecret())
+      .args([`--token=${fromSpec}`]);
+    await ctx.apply(new Deployment(ctx.name).annotation('token', sometimes(fromSecret)).container(app));
+    await ctx.apply(new Secret(ctx.name).stringData('password', fromSecret).label('token', sometimes(fromSpec)));
+    await ctx.apply(new ConfigMap(ctx.name).data('url', fromSecret));
+    await (ctx as HandlerContext<typeof WebApp>).patch(ctx.resource, { metadata: { annotations: { seen: fromSpec } } });
+    await ctx.setStatus({ note: fromSecret, conditions: [Condition.ready(true, 'Serving', fromSpec)] });
+  })
+    .owns(Deployment)
+    .owns({ kind: Secret, metadataOnly })
+    .owns({ kind: ConfigMap, metadataOnly });
+  return { operator, secrets, newSecret };
+}
+
+it.each([1, 2])(
+  'shows no value of a spec, a Secret or a variable in logs, events or the channel (seed %i)',
+  async (seed) => {
+    const { operator, secrets, newSecret } = carelessOperator(seed);
+    const reports = reportsOnChannel();
+    await using t = await observed(operator);
+    for (let edit = 0; edit < 4; edit++) {
+      await t.apply(new Secret('given').stringData('password', newSecret()));
+      await t.linesAfter(t.apply(shop(newSecret())));
+    }
+    // The progress of a rollout ends in the warning and the event of a loop.
+    for (let replicas = 1; replicas <= 10; replicas++)
+      await t.linesAfter(t.setStatus(Deployment, 'shop', { replicas }));
+    await t.linesAfter(t.restart());
+    const shown = JSON.stringify([t.log.lines, await t.list(Event), reports]);
+    const found = (strings: readonly string[]) => strings.filter((one) => shown.includes(one));
+    expect(found(['env TOKEN', 'status.note', 'ReconcileLoop'])).toHaveLength(3);
+    expect(found(secrets.flatMap((secret) => [secret, btoa(secret)]))).toEqual([]);
+  },
+  60_000,
+);
+
+it('lists the last reconciles when a test times out', async () => {
+  await using t = await observed(webApps(deploys).owns(Deployment));
+  for (const image of ['shop:1', 'shop:2']) await t.linesAfter(t.apply(shop(image)));
+  await expect(t.untilGone(WebApp, 'shop', { within: '10ms' })).rejects.toThrow(
+    'default/shop reconciled, because its spec changed: Deployment shop: image changed (restarts pods)',
+  );
+}, 60_000);
+
+it("counts the leader's objects by Ready and Degraded, without their names", async () => {
+  const registry = new Registry();
+  const conditions = [[], [Condition.ready(true, 'Serving')], [Condition.ready(false, 'WrongImage')]];
+  const operator = webApps((ctx) => ctx.setStatus({ conditions: conditions[ctx.resource.spec.replicas] as never }));
+  await using t = await observed(operator.metrics(registry));
+  for (const [index, replicas] of [0, 1, 1, 2].entries())
+    await t.linesAfter(t.apply(WebApp.manifest(`shop-${index}`, { spec: { image: 'shop:1', replicas } })));
+  const gauge = await registry.getSingleMetric('k8sop_objects')?.get();
+  const controller = 'webapps.example.com';
+  expect(gauge?.values.filter(({ value }) => value > 0)).toEqual([
+    { labels: { controller, condition: 'Ready', status: 'True' }, value: 2 },
+    { labels: { controller, condition: 'Ready', status: 'False' }, value: 1 },
+    { labels: { controller, condition: 'Ready', status: 'None' }, value: 1 },
+    { labels: { controller, condition: 'Degraded', status: 'None' }, value: 4 },
+  ]);
+}, 60_000);

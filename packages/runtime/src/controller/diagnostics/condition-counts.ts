@@ -1,0 +1,28 @@
+/** The state of a controller's objects, as the gauge `k8sop_objects` shows it. */
+import { conditionsOf } from '../../object/conditions.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+
+const conditions = ['Ready', 'Degraded'] as const;
+/** `None`: the object lacks the condition. */
+const statuses = ['True', 'False', 'Unknown', 'None'] as const;
+
+export interface ConditionCount {
+  readonly condition: (typeof conditions)[number];
+  readonly status: (typeof statuses)[number];
+  readonly count: number;
+}
+
+/** One count for each condition and status, also if it is 0. */
+export function conditionCounts(objects: readonly KubeObject[]): readonly ConditionCount[] {
+  return conditions.flatMap((condition) => {
+    const byStatus = Map.groupBy(objects, (object) => statusOf(object, condition));
+    return statuses.map((status) => ({ condition, status, count: byStatus.get(status)?.length ?? 0 }));
+  });
+}
+
+/** A schema may allow any status, and a label must not. */
+function statusOf(object: KubeObject, type: string): ConditionCount['status'] {
+  const found = conditionsOf(object).find((condition) => condition.type === type);
+  if (found === undefined) return 'None';
+  return found.status === 'True' || found.status === 'False' ? found.status : 'Unknown';
+}

@@ -1,0 +1,145 @@
+/**
+ * Adds the effect of each request to the `WriteLog` of the reconcile that sends it. It only observes: requests, responses and errors
+ * pass unchanged. A write that the cache makes unnecessary never gets here, and so costs nothing.
+ */
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import type { JsonPatchOperation, KubeClient, MutationOptions, WriteResult } from '../../client/kube-client.ts';
+import { isStatusError } from '../../client/status-error.ts';
+import { isRuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf, type ObjectKey } from '../../object/object-key.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import { isOwnApply, isOwnJsonPatch, isOwnMergePatch } from '../../write/own-change.ts';
+import { currentWriteLog } from '../context/reconcile-scope.ts';
+import { type EarlierState, effectOfDelete, effectOfUpdate, type Update, unknownEffect } from './write-effect.ts';
+import type { WriteEffect, WriteLog } from './write-log.ts';
+
+type Informers = Pick<InformerRegistry, 'locate'>;
+type ObservedMethods = Pick<KubeClient, 'get' | 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete'>;
+
+interface Target {
+  readonly kind: ResourceKind;
+  readonly key: ObjectKey;
+  /** `read`: the object on which `ctx.patch` is based. */
+  readonly options: MutationOptions & { readonly read?: KubeObject };
+}
+
+/** `client`, with observed writes. Outside a reconcile it behaves like `client`. */
+export function observeWrites(client: KubeClient, informers: Informers): KubeClient {
+  const observed = observedMethods(client, informers);
+  return new Proxy(client, {
+    get(target, name) {
+      if (Object.hasOwn(observed, name)) return observed[name as keyof ObservedMethods];
+      const member: unknown = Reflect.get(target, name);
+      return typeof member === 'function' ? member.bind(target) : member;
+    },
+  });
+}
+
+function observedMethods(client: KubeClient, informers: Informers): ObservedMethods {
+  const update = <T extends KubeObject>(
+    target: Target,
+    send: () => Promise<WriteResult<T>>,
+    request: Omit<Update, 'subresource'>,
+  ): Promise<WriteResult<T>> =>
+    observe(informers, target, send, (earlier, result, log) => {
+      const { subresource } = target.options;
+      // Other subresources, such as `scale`, respond with another kind.
+      if (subresource !== undefined && result.object.kind !== target.kind.kind) return unknownEffect;
+      log.see(result.object);
+      return effectOfUpdate({ ...request, subresource }, earlier, result);
+    });
+  return {
+    async get(kind, key, options) {
+      const object = await client.get(kind, key, options);
+      if (object !== undefined && options.subresource === undefined) currentWriteLog()?.see(object);
+      return object;
+    },
+    async create(kind, object, options) {
+      const result = await client.create(kind, object, options);
+      const effect = effectOfCreate(options, result);
+      if (effect !== undefined)
+        currentWriteLog()?.add(kind, keyOf(options.subresource ? object : result.object), effect);
+      return result;
+    },
+    apply: (kind, desired, options) =>
+      update({ kind, key: keyOf(desired), options }, () => client.apply(kind, desired, options), {
+        lock: desired.metadata.resourceVersion,
+        explains: (before, after) => isOwnApply<KubeObject>({ ...options, desired, before, after }),
+      }),
+    jsonPatch: (kind, key, operations, options) =>
+      update({ kind, key, options }, () => client.jsonPatch(kind, key, operations, options), {
+        lock: lockOf(operations),
+        explains: (before, after) => isOwnJsonPatch(before, after, operations),
+      }),
+    mergePatch: (kind, key, patch, options) =>
+      update({ kind, key, options }, () => client.mergePatch(kind, key, patch, options), {
+        lock: (patch as Partial<KubeObject>).metadata?.resourceVersion || undefined,
+        explains: (before, after) => isOwnMergePatch(before, after, patch),
+      }),
+    delete: (kind, key, options) =>
+      observe(informers, { kind, key, options }, () => client.delete(kind, key, options), effectOfDelete),
+  };
+}
+
+async function observe<Result>(
+  informers: Informers,
+  target: Target,
+  send: () => Promise<Result>,
+  effectOf: (earlier: readonly EarlierState[], result: Result, log: WriteLog) => WriteEffect | undefined,
+): Promise<Result> {
+  const { kind, key, options } = target;
+  const log = currentWriteLog();
+  if (log === undefined || options.dryRun === true || options.signal.aborted) return send();
+  const earlier = earlierStates(informers, log, target);
+  let result: Result;
+  try {
+    result = await send();
+  } catch (error) {
+    if (mayHaveWritten(error, options)) log.add(kind, key, unknownEffect);
+    throw error;
+  }
+  try {
+    const effect = effectOf(earlier, result, log);
+    if (effect !== undefined) log.add(kind, key, effect);
+  } catch {
+    log.add(kind, key, unknownEffect); // a handler may have edited what it read into anything, and the write has succeeded
+  }
+  return result;
+}
+
+/** Call it before the request is sent, because its watch event may overtake its response. */
+function earlierStates(informers: Informers, log: WriteLog, { kind, key, options }: Target): readonly EarlierState[] {
+  const informer = informers.locate(kind, key);
+  // The cached object comes first, because a handler may have edited the others.
+  return [
+    { object: informer?.get(key), metadataOnly: informer?.metadataOnly === true },
+    { object: log.lastSeen(kind, key), metadataOnly: false },
+    { object: options.read, metadataOnly: isMetadataOnly(options.read) },
+  ].filter((state): state is EarlierState => state.object !== undefined);
+}
+
+function lockOf(operations: readonly JsonPatchOperation[]): string | undefined {
+  const lock = operations.find(({ path }) => path === '/metadata/resourceVersion');
+  return lock === undefined || lock.op === 'remove' ? undefined : String(lock.value);
+}
+
+function isMetadataOnly(object: KubeObject | undefined): boolean {
+  return Object.keys(object ?? {}).every((name) => name === 'apiVersion' || name === 'kind' || name === 'metadata');
+}
+
+/** A review, such as a SelfSubjectAccessReview, stores nothing and has no UID. A subresource, such as an eviction, may do anything. */
+function effectOfCreate(
+  { dryRun, subresource }: MutationOptions,
+  { object }: WriteResult<KubeObject>,
+): WriteEffect | undefined {
+  if (dryRun === true) return undefined;
+  if (subresource !== undefined) return unknownEffect;
+  return object.metadata?.uid === undefined ? undefined : { action: 'creates', fields: [] };
+}
+
+/** Whether the response was lost, or the request was aborted in flight. */
+function mayHaveWritten(error: unknown, { signal, fence }: MutationOptions): boolean {
+  if (isStatusError(error)) return false;
+  return isRuntimeError(error, 'WRITE_OUTCOME_UNKNOWN') || signal.aborted || fence?.signal.aborted === true;
+}

@@ -1,0 +1,108 @@
+/**
+ * The report of one reconcile: why it ran, how it ended and what it changed. It names fields and map keys, and never values, so it is
+ * safe in logs, events and spans.
+ */
+import type { LogFields } from '../../logger.ts';
+import { fitText } from '../../object/truncate.ts';
+import type { Trigger } from '../../queue/trigger.ts';
+
+/** What a reconcile did to an object, in the words of a plan. */
+export type ReportedAction =
+  | 'creates'
+  | 'changes'
+  | 'restarts' // the pod template of a Deployment, StatefulSet or DaemonSet changed
+  | 'deletes'
+  | 'status' // only the status of the reconciled object changed
+  | 'unknown'; // a write was sent, and may have changed the object
+
+/** One object that a reconcile has written. */
+export interface ReportedChange {
+  readonly action: ReportedAction;
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace?: string;
+  readonly name: string;
+  /** Paths such as `spec.template.spec.containers[app].image`. Empty if the earlier content is not known, as for a Secret. */
+  readonly fields: readonly string[];
+  /** Such as `Deployment shop: env GREETING changed (restarts pods)`. */
+  readonly summary: string;
+}
+
+/** A field of a child that each reconcile changes, which triggers the next reconcile. */
+export interface ReportedLoop {
+  /** Such as `Deployment shop`. */
+  readonly child: string;
+  /** Such as `env DEPLOYED_AT`. */
+  readonly field: string;
+}
+
+/** Why a reconcile ran and what it changed: the field `report` on the tracing channel `k8sop:reconcile`. */
+export interface ReconcileReport {
+  readonly controller: string;
+  /** The reconciled object, as `namespace/name`. */
+  readonly key: string;
+  readonly reconcileId: string;
+  readonly triggers: readonly Trigger[];
+  /** The triggers in words, such as `its spec changed`. */
+  readonly causes: readonly string[];
+  /**
+   * `gone`: the object is deleted or no longer selected. `skipped`: it is paused or cannot be converted. `waiting`: the handler threw a
+   * `RequeueError`, or the runtime interrupted it.
+   */
+  readonly outcome: 'reconciled' | 'gone' | 'skipped' | 'waiting' | 'failed';
+  readonly durationMs: number;
+  readonly changes: readonly ReportedChange[];
+  /** Present while the reconciles of the object are in a loop. */
+  readonly loop?: ReportedLoop;
+}
+
+const maxLoggedChanges = 10;
+const maxPhraseBytes = 400;
+
+/** Whether the reconcile is known to have changed more than its object's status. */
+export function hasChangedObjects({ changes }: ReconcileReport): boolean {
+  return changes.some(isKnownChange);
+}
+
+function isKnownChange({ action }: ReportedChange): boolean {
+  return action !== 'status' && action !== 'unknown';
+}
+
+/** The report as fields of a log line. Their size is bounded, however many objects have changed. */
+export function logFieldsOf({ key, reconcileId, causes, outcome, durationMs, changes }: ReconcileReport): LogFields {
+  const fields = { key, reconcileId, triggers: causes, outcome, durationMs };
+  if (changes.length === 0) return fields;
+  const knownFirst = changes.toSorted((a, b) => Number(isKnownChange(b)) - Number(isKnownChange(a)));
+  const logged = knownFirst.slice(0, maxLoggedChanges).map(({ summary }) => summary);
+  const more = changes.length - logged.length;
+  return { ...fields, changes: more === 0 ? logged : [...logged, `and ${more} more`] };
+}
+
+/** `Deployment shop`, or `Deployment other/shop` outside the namespace of the reconciled object `key`. */
+export function titleOf({ kind, namespace, name }: Omit<Trigger, 'reason'>, key: string): string {
+  const isElsewhere = namespace !== undefined && !key.startsWith(`${namespace}/`);
+  return isElsewhere ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
+}
+
+/** What happened to an object, such as `created`. `fields` describes its changed fields, and is empty if none is known. */
+export function describeAction(action: ReportedAction, fields: string): string {
+  switch (action) {
+    case 'creates':
+      return 'created';
+    case 'deletes':
+      return 'deleted';
+    case 'unknown':
+      return 'written, with unknown effect';
+    case 'status':
+      return fields || 'status changed';
+    case 'changes':
+      return fields || 'changed';
+    case 'restarts':
+      return `${fields} (restarts pods)`;
+  }
+}
+
+/** Field paths hold keys that users choose, of any length. */
+export function fitPhrase(phrase: string): string {
+  return fitText(phrase, maxPhraseBytes);
+}

@@ -1,0 +1,68 @@
+/** What the requests of one reconcile have changed. It holds values, so only `k8sop dev` receives its entries. */
+import { sameJson } from '@k8sop/builders/syntax';
+import { BoundedMap } from '../../bounded-map.ts';
+import type { FieldChange } from '../../object/field-changes.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { formatKey, type ObjectKey, objectId } from '../../object/object-key.ts';
+import { kindId, type KindName } from '../../object/resource-kind.ts';
+import type { ReportedAction } from './reconcile-report.ts';
+
+/** The effect of a write. `status` stands for the status of any object. */
+export interface WriteEffect {
+  readonly action: ReportedAction;
+  readonly fields: readonly FieldChange[];
+}
+
+export type WrittenObject = KindName & ObjectKey & WriteEffect;
+
+/** A write follows its read closely, and a handler may read any number of objects. */
+const maxSeenObjects = 100;
+/** Updates of one object are merged, and the later action in this list wins. */
+const updates: readonly ReportedAction[] = ['status', 'changes', 'restarts'];
+
+export class WriteLog {
+  /** Most reconciles send no request, and allocate neither map. */
+  #seen: BoundedMap<KubeObject> | undefined;
+  #written: Map<string, WrittenObject> | undefined;
+  #isClosed = false;
+
+  /** The state of an object in the last response to this reconcile. */
+  lastSeen(kind: KindName, key: ObjectKey): KubeObject | undefined {
+    return this.#seen?.get(`${kindId(kind)}|${formatKey(key)}`);
+  }
+
+  see(object: KubeObject): void {
+    if (this.#isClosed) return;
+    this.#seen ??= new BoundedMap(maxSeenObjects);
+    this.#seen.set(objectId(object), object);
+  }
+
+  add({ apiVersion, kind }: KindName, key: ObjectKey, effect: WriteEffect): void {
+    if (this.#isClosed) return;
+    this.#written ??= new Map();
+    const id = `${apiVersion} ${kind} ${formatKey(key)} ${updates.includes(effect.action) ? 'updates' : effect.action}`;
+    const earlier = this.#written.get(id);
+    this.#written.set(id, { apiVersion, kind, ...key, ...(earlier === undefined ? effect : merged(earlier, effect)) });
+  }
+
+  /** Returns the entries in the order of their first writes. Timers of the handler keep this log alive, so it drops its objects. */
+  close(): readonly WrittenObject[] {
+    const written = this.#written === undefined ? [] : [...this.#written.values()];
+    this.#isClosed = true;
+    this.#seen = undefined;
+    this.#written = undefined;
+    return written;
+  }
+}
+
+function merged(first: WriteEffect, second: WriteEffect): WriteEffect {
+  const byPath = new Map(first.fields.map((field) => [field.path, field]));
+  for (const field of second.fields) {
+    const earlier = byPath.get(field.path);
+    // A field that changes back keeps its first change, because others may have acted on that.
+    if (earlier === undefined) byPath.set(field.path, field);
+    else if (!sameJson(earlier.before, field.after)) byPath.set(field.path, { ...earlier, after: field.after });
+  }
+  const action = updates.indexOf(second.action) > updates.indexOf(first.action) ? second.action : first.action;
+  return { action, fields: [...byPath.values()] };
+}
