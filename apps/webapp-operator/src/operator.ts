@@ -14,6 +14,10 @@ export const WebApp = customResource({
     image: Type.Optional(Type.String()),
     conditions: Type.Optional(Conditions()),
   }),
+  columns: [
+    { name: 'Ready', type: 'string', jsonPath: '.status.conditions[?(@.type=="Ready")].status' },
+    { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+  ],
 });
 
 /** Called whenever a WebApp or one of its children changes. */

@@ -19,6 +19,7 @@ it.each([1, 4, 12, 13, 14, 16, 17, 19, 20, 89, 145, 210, 287])(
 
 // Invariant `invisible-cache`.
 // Invariant `quiet-at-rest`.
+// Invariant `true-report`.
 describe('a generated handler', () => {
   let cluster: ModelCluster;
   beforeAll(async () => void (cluster = await embeddedCluster()));

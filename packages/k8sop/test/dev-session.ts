@@ -14,9 +14,10 @@ export class DevSession implements AsyncDisposable {
   readonly #exited: Promise<unknown>;
   #readTo = 0;
 
-  constructor(folder: string) {
+  /** `command`: the arguments of Node up to the command `k8sop`. */
+  constructor(folder: string, command = ['node_modules/k8sop/dist/bin/k8sop.js'], ...options: string[]) {
     this.#folder = folder;
-    const args = ['node_modules/k8sop/dist/bin/k8sop.js', 'dev', 'src/operator.ts'];
+    const args = [...command, 'dev', 'src/operator.ts', ...options];
     this.#child = spawn(process.execPath, args, { cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#exited = once(this.#child, 'close');
     for (const stream of [this.#child.stdout, this.#child.stderr]) {

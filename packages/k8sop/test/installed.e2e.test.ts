@@ -289,7 +289,9 @@ describe('the installed package k8sop', () => {
         await ctx.apply(job('two'), { onImmutable: 'replace' });`;
       const { stdout, ...rest } = await devOnce(handler, thing);
       expect(rest).toEqual(passed);
-      expect(stdout).toMatch(/default\/a waits: Job default\/a [^]*reconciled in \d+ ms: 1 Job created[^]*└─ Job a/);
+      expect(stdout).toMatch(
+        /default\/a waits: Job default\/a [^]*reconciled in \d+ ms, because .*\n {2}Job a +created[^]*└─ Job a/,
+      );
       expect(stdout).not.toMatch(/^ +at /m);
     });
 
@@ -343,22 +345,28 @@ describe('the installed package k8sop', () => {
 
     it('continues under k8sop dev when the kind is renamed, broken and fixed', async () => {
       await using dev = new DevSession(folder());
-      await dev.prints(/default\/shop reconciled in \d+ ms: 1 Deployment created, 1 Service created, status changed/);
+      await dev.prints(
+        /default\/shop reconciled in \d+ ms, because .*\n(.*\n)? {2}Deployment shop +created\n {2}Service shop +created/,
+      );
 
       await dev.save('src/operator.ts', 'WebApp', 'Shop');
       await dev.prints(/controller leads.*kind=Shop/);
       await dev.prints(/^k8sop dev: samples\/shop\.yaml: WebApp shop is skipped: .*example\.com\/v1 Shop/m);
       await dev.save('samples/shop.yaml', 'WebApp', 'Shop');
-      await dev.prints(/default\/shop reconciled in \d+ ms: 1 Deployment created/);
+      await dev.prints(/default\/shop reconciled in \d+ ms, because .*\n(.*\n)? {2}Deployment shop +created/);
 
       await dev.save('src/operator.ts', 'export const operator', "throw new Error('half done'); export const operator");
       await dev.prints(/operator\.ts:\d+: half done; the operator restarts when you save/);
       await dev.save('src/operator.ts', "throw new Error('half done'); ", '');
       await dev.prints(/default\/shop reconciled/);
       await dev.save('src/operator.ts', 'ctx.resource.spec;', 'ctx.resource.spec.typo;');
-      await dev.prints(/shop failed in \d+ ms\n {2}TypeError.*\n {2}at .*src\/operator\.ts:\d+[^]*shop failed again/);
+      await dev.prints(
+        /shop failed in \d+ ms, .*\n {2}TypeError.*\n {2}at .*src\/operator\.ts:\d+[^]*shop failed again/,
+      );
+      await dev.prints(/type errors:\n {2}src\/operator\.ts.*Property 'typo' does not exist/);
       await dev.save('src/operator.ts', 'spec.typo;', 'spec;');
-      await dev.prints(/default\/shop reconciled in \d+ ms: 1 Deployment unchanged, 1 Service unchanged/);
+      await dev.prints(/default\/shop reconciled in \d+ ms, because the controller started/);
+      await dev.prints(/the type errors are fixed/);
 
       expect(await dev.interrupt()).toEqual([0, null]);
       expect(dev.output).not.toContain('manager stops');

@@ -2,6 +2,7 @@ import type { KubeObject } from '@k8sop/builders';
 import { describe, expect, it } from 'vitest';
 import { objectTree } from '../src/commands/object-tree.ts';
 import { ReconcileLog, reportPrefix } from '../src/commands/dev/reconcile-log.ts';
+import { ValueMask } from '../src/commands/dev/value-mask.ts';
 
 function object(type: string, name: string, owner?: string, more: object = {}): KubeObject {
   const [apiVersion = '', kind = ''] = type.split(' ');
@@ -35,7 +36,7 @@ describe('the tree of custom resources', () => {
   });
 
   it('shows the reconciled objects of a built-in kind, and marks those whose last reconcile failed', () => {
-    const log = new ReconcileLog();
+    const log = new ReconcileLog(new ValueMask());
     const err = { message: 'no\nkey' };
     const reports = [
       { key: 'shop/a', outcome: 'failed', err },
@@ -45,7 +46,7 @@ describe('the tree of custom resources', () => {
       { key: 'shop/released', outcome: 'gone' },
     ];
     for (const report of reports)
-      log.read(reportPrefix + JSON.stringify({ controller: 'secrets', effects: {}, ...report }));
+      log.read(reportPrefix + JSON.stringify({ controller: 'secrets', causes: [], written: [], ...report }));
     const secrets = ['a', 'b', 'released', 'other'].map((name) => object('v1 Secret', name));
     const objects = [
       ...secrets,

@@ -16,6 +16,7 @@ export type Invariant =
   | 'triggers' // at rest, no watched change is left to handle
   | 'quiet-at-rest' // at rest, no watched kind is written, and no write triggers its own reconcile
   | 'fight' // two writers that set a field to different values are slowed down and logged
+  | 'reports' // the report of a reconcile lists exactly the writes that changed something
   | 'warnings'; // a Warning event is recorded
 
 export interface Violation {

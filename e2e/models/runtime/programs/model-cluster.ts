@@ -5,12 +5,15 @@ import { CustomResourceDefinition, MutatingWebhookConfiguration } from '@k8sop/b
 import { type AnyKind, type ClusterAuth, HttpKubeClient } from '@k8sop/runtime';
 import { type OmitEmptyWebhook, serveOmitEmptyWebhook } from '../../omit-empty-webhook.ts';
 import { authOf } from '../restarting-operator.ts';
+import { type Commit, CommitLog } from './commit-log.ts';
 import { crds, group, kinds } from './kinds.ts';
 
 export interface ModelCluster extends AsyncDisposable {
   readonly user: HttpKubeClient;
   readonly operator: ClusterAuth;
   readonly isReal: boolean;
+  /** Undefined for a real control plane, which does not show who has stored a version. */
+  readonly commits: CommitLog | undefined;
   /** Resolves when a change has had the time to reach the operator's watch, times `patience`. */
   delivery(patience: number): Promise<void>;
 }
@@ -21,10 +24,12 @@ const deliveryMs = 25;
 
 /** The operator may not `get` its own kind, which the generated RBAC rules do not grant either. */
 export async function embeddedCluster(): Promise<ModelCluster> {
+  const commits = new CommitLog();
   const api = await startApiServer({
     tls: false,
     controllers: 'none',
     traceSize: 1,
+    onChange: (commit) => commits.add(commit as Commit),
     tokens: {
       user: { name: 'user' },
       operator: { name: 'operator', deny: [{ verbs: ['get'], resources: ['teams'] }] },
@@ -34,14 +39,16 @@ export async function embeddedCluster(): Promise<ModelCluster> {
   const user = await install(authOf({ url: api.url, token: api.token('user') }), webhook);
   return {
     user,
-    operator: authOf({ url: api.url, token: api.token('operator') }),
+    operator: commits.marking(authOf({ url: api.url, token: api.token('operator') })),
     isReal: false,
+    commits,
     async delivery(patience) {
       for (let turn = 0; turn < deliveryTurns * patience; turn++) await nextTurn();
     },
     async [Symbol.asyncDispose]() {
       await user[Symbol.asyncDispose]();
       await api.stop();
+      commits[Symbol.dispose]();
       webhook[Symbol.dispose]();
     },
   };
@@ -54,6 +61,7 @@ export async function realCluster(access: Parameters<typeof authOf>[0]): Promise
     user,
     operator: authOf(access),
     isReal: true,
+    commits: undefined,
     delivery: (patience) => delay(deliveryMs * patience),
     async [Symbol.asyncDispose]() {
       await user[Symbol.asyncDispose]();

@@ -1,9 +1,11 @@
 /** Runs one history with generated handlers. The operator's clock is virtual, also on a real control plane. */
 import { randomUUID } from 'node:crypto';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import {
   currentReconcile,
   type KubeObject,
   type Logger,
+  type ReconcileReport,
   RuntimeError,
   seededRandom,
   silentLogger,
@@ -27,6 +29,7 @@ import { kinds } from './kinds.ts';
 import type { ModelCluster } from './model-cluster.ts';
 import { type OperatorPorts, programOperator } from './program-operator.ts';
 import type { Target } from './program-run.ts';
+import { reportFaults } from './report-faults.ts';
 import { User } from './user.ts';
 
 /** Longer than a backoff, and than the requeues of a replaced child. */
@@ -72,6 +75,8 @@ class Run {
   readonly #calls = new Map<string, { readonly id: number; points: number }>();
   /** What happens to the next request. */
   #breaks: 'reject' | 'loseResponse' | undefined;
+  /** The ids of the reconciles that have lost a response. */
+  readonly #lostResponses = new Set<string | undefined>();
   #writes = 0;
   /** The names of the Teams whose handlers have ended, once for each reconcile. */
   #reconciled: (string | undefined)[] = [];
@@ -98,6 +103,7 @@ class Run {
     const { steps, contest } = this.#history;
     const { violations } = this.#invariants;
     await this.#user.prepare();
+    using _reports = this.#checkReports();
     await using _operator = (this.#operator = this.#launch());
     await this.#settle();
     for (const step of steps) if (violations.length === 0) await this.#perform(step);
@@ -106,6 +112,20 @@ class Run {
     if (violations.length === 0 && setsStatus) await this.#changeStatus();
     if (violations.length === 0 && contest !== undefined) await this.#contend(contest);
     return violations[0];
+  }
+
+  #checkReports(): Disposable {
+    const { commits } = this.#cluster;
+    const check = (message: unknown): void => {
+      const { report } = message as { readonly report: ReconcileReport };
+      if (commits === undefined || !report.key.startsWith(`${this.#namespace}/`)) return;
+      const hasLostResponse = this.#lostResponses.has(report.reconcileId) || report.outcome === 'waiting';
+      for (const fault of reportFaults(report, commits.of(report.reconcileId), hasLostResponse))
+        this.#invariants.expect(false, 'reports', `the reconcile of ${report.key} ${fault}`);
+    };
+    const channel = 'tracing:k8sop:reconcile:asyncEnd';
+    subscribe(channel, check);
+    return { [Symbol.dispose]: () => unsubscribe(channel, check) };
   }
 
   #launch(): RestartingOperator {
@@ -192,8 +212,9 @@ class Run {
     );
     this.#logger.info('request', { team, name, outcome });
     await this.#point(team, target);
-    if (breaks === 'loseResponse') throw new RuntimeError('WRITE_OUTCOME_UNKNOWN', `the response to ${name} is lost`);
-    return response;
+    if (breaks !== 'loseResponse') return response;
+    this.#lostResponses.add(currentReconcile()?.reconcileId);
+    throw new RuntimeError('WRITE_OUTCOME_UNKNOWN', `the response to ${name} is lost`);
   }
 
   /** No watch can show that such a patch changes nothing, so it is sent. */

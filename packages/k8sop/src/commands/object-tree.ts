@@ -2,7 +2,7 @@
 import { styleText } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
 import { Condition } from '@k8sop/runtime';
-import type { ReconcileReport } from './dev/reconcile-trace.ts';
+import type { DevReconcile } from './dev/reconcile-trace.ts';
 
 export interface Readiness {
   readonly isReady: boolean;
@@ -42,7 +42,7 @@ export function objectTree(
   customResources: readonly KubeObject[],
   builtIn: readonly KubeObject[],
   hasColor: boolean,
-  lastReconciles: (object: KubeObject) => readonly Pick<ReconcileReport, 'outcome' | 'err'>[] = () => [],
+  lastReconciles: (object: KubeObject) => readonly Pick<DevReconcile, 'outcome' | 'err'>[] = () => [],
 ): string {
   const resources = [...customResources, ...builtIn.filter((object) => lastReconciles(object).length > 0)];
   const oneLine = (text = ''): string => text.replaceAll(/[\s\p{Cc}]+/gu, ' ');

@@ -1,4 +1,5 @@
 /** Formats the operator's JSON log lines for a terminal. A stack trace keeps only the frames in the author's own files. */
+import { sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 interface Entry {
@@ -39,10 +40,14 @@ export function failureOf(err: unknown): string {
   if (err === undefined) return '';
   if (typeof err !== 'object' || err === null || !('message' in err)) return `  err=${JSON.stringify(err)}`;
   const { type, message, stack } = err as { readonly type?: string; readonly message: string; readonly stack?: string };
-  const own = `${pathToFileURL('.').href}/`;
+  // A frame from a source map has a path in place of a URL.
+  const [url, path] = [`${pathToFileURL('.').href}/`, `${process.cwd()}${sep}`];
   const frames = (stack ?? '')
     .split('\n')
-    .filter((frame) => /^ +at /.test(frame) && frame.includes(own) && !frame.includes('/node_modules/'))
-    .map((frame) => frame.trim().replace(own, ''));
+    .filter(
+      (frame) =>
+        /^ +at /.test(frame) && (frame.includes(url) || frame.includes(path)) && !frame.includes('/node_modules/'),
+    )
+    .map((frame) => frame.trim().replace(frame.includes(url) ? url : path, ''));
   return [`${type ?? 'Error'}: ${message}`, ...frames].map((text) => `\n  ${text.replaceAll('\n', '\n  ')}`).join('');
 }

@@ -9,6 +9,8 @@ export class Samples {
   readonly #path: string;
   /** By file: its objects, and the CRDs at the time of the apply, which may have pruned fields. */
   readonly #applied: Map<string, string> = new Map();
+  /** By file: its objects when it was last readable. */
+  #objects: ReadonlyMap<string, readonly KubeObject[]> = new Map();
 
   private constructor(path: string) {
     this.#path = resolve(path);
@@ -26,6 +28,11 @@ export class Samples {
   /** Whether `file` is a sample, or would be one if it existed. */
   has(file: string): boolean {
     return file === this.#path || (file.startsWith(join(this.#path, '/')) && /\.(ya?ml|json)$/.test(file));
+  }
+
+  /** The named objects of all samples, as `apply` has last read them. */
+  get objects(): readonly KubeObject[] {
+    return [...this.#objects.values()].flat().filter((object) => object.metadata?.name !== undefined);
   }
 
   async files(): Promise<readonly string[]> {
@@ -49,16 +56,20 @@ export class Samples {
   ): Promise<readonly string[]> {
     const problems: string[] = [];
     const pending: { readonly file: string; readonly object: KubeObject }[] = [];
+    const read = new Map<string, readonly KubeObject[]>();
     for (const file of await this.files()) {
       try {
         const objects = await readDocuments(relative('.', file), undefined, warn);
         const state = JSON.stringify([crds, objects]);
         if (this.#applied.get(file) !== state) pending.push(...objects.map((object) => ({ file, object })));
         this.#applied.set(file, state);
+        read.set(file, objects);
       } catch (error) {
+        read.set(file, this.#objects.get(file) ?? []);
         problems.push(`${messageOf(error)}; the file is skipped`);
       }
     }
+    this.#objects = read;
     const rank = ({ kind }: KubeObject): number => (kind === 'CustomResourceDefinition' ? 0 : 1);
     for (const { file, object } of pending.sort((a, b) => rank(a.object) - rank(b.object))) {
       try {

@@ -10,7 +10,8 @@ export { electionRoles, keepsElection, lockOf } from '../manifests/election-role
 export { permissionWarnings } from '../manifests/group-warnings.ts';
 export { withoutBaseline } from './baseline.ts';
 export { assertHarmlessEntries } from './findings/harmless.ts';
-export { SecretMask } from './findings/secret-mask.ts';
+export { maskedFields } from './findings/draft-finding.ts';
+export { maskedValue, SecretMask } from './findings/secret-mask.ts';
 export { ClusterReader } from './input/cluster-reader.ts';
 export { allowsFinalizers, type Grant, grantKinds, installedGrants } from './input/installed-scope.ts';
 export { needsOfBoth, type OperatorNeeds, operatorNeeds } from './input/operator-needs.ts';
@@ -31,5 +32,6 @@ export {
 } from './plan.ts';
 export { simulate } from './simulation/simulate.ts';
 export { replicatedReason, Unknowns } from './simulation/unknowns.ts';
+export type { AdmissionReport } from '../webhooks/admission/admission-report.ts';
 export { LocalRaft } from '../testing/local-raft.ts';
 export { smallestObjects } from '../testing/specs/spec-changes.ts';

@@ -57,11 +57,13 @@ export class DevCluster implements AsyncDisposable {
     this.operatorKubeconfig = join(folder, 'operator');
   }
 
-  static async start(): Promise<DevCluster> {
+  /** `onStored` receives each version of each object, before any client does. */
+  static async start(onStored?: (object: KubeObject) => void): Promise<DevCluster> {
     const folder = await mkdtemp(join(tmpdir(), 'k8sop-dev-'));
     const api = await startApiServer({
       auth: 'rbac',
       workloads: true,
+      onChange: ({ after }) => after && onStored?.(after as KubeObject),
       tokens: { developer: { name: 'developer', groups: ['system:masters'] }, operator: { name: 'operator' } },
     });
     await writeFile(join(folder, 'kubeconfig'), api.kubeconfig('developer'), { mode: 0o600 });
@@ -157,6 +159,14 @@ export class DevCluster implements AsyncDisposable {
     const signal = AbortSignal.timeout(callLimitMs);
     await this.#client.apply(kind, placed as never, { fieldManager: 'k8sop-dev', force: true, signal });
     if (name === CustomResourceDefinition.kind) await this.#registerCrd(object);
+  }
+
+  /** Whether the object of a manifest exists. It does not if its kind is gone. */
+  async has({ apiVersion, kind: kindName, metadata }: KubeObject): Promise<boolean> {
+    const kind = this.#kinds.get(`${apiVersion} ${kindName}`) ?? kindOf(apiVersion, kindName);
+    const { namespace = 'default', name } = metadata;
+    const objects = kind === undefined ? [] : await this.#list([kind]);
+    return objects.some((one) => one.metadata.name === name && (one.metadata.namespace ?? namespace) === namespace);
   }
 
   /** All objects of the kinds that CRDs define. */

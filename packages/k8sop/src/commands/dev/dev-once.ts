@@ -64,6 +64,8 @@ async function observe({ cluster, operator, probePort }: Settling): Promise<Sett
   if (!readyz.ok || controllers.length === 0) {
     return { obstacle: `the operator is not ready${readyz.text === '' ? '' : `\n${readyz.text.trim()}`}` };
   }
+  const [loop] = operator.log.loops;
+  if (loop !== undefined) return { obstacle: loop };
   if (sum('workqueue_depth') + sum('controller_runtime_active_workers') > 0)
     return { obstacle: 'the operator is still busy' };
   if (operator.log.count === 0) {

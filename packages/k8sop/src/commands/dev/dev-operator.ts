@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
+import inspector from 'node:inspector';
 import nodeModule from 'node:module';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -15,7 +16,8 @@ import { type LeadershipGate, openGate } from '@k8sop/runtime';
 import { type Command, messageOf } from '../command.ts';
 import { webhookVariables } from './dev-webhooks.ts';
 import { ReconcileLog, reportPrefix } from './reconcile-log.ts';
-import { traceReconciles } from './reconcile-trace.ts';
+import { traceOperator } from './reconcile-trace.ts';
+import type { ValueMask } from './value-mask.ts';
 
 const stopLimitMs = 10_000;
 /** Log lines about the process, not about a controller. They are hidden during the shutdown that each save causes. */
@@ -52,12 +54,13 @@ export const operateCommand: Command = {
       notifyParent({ manifests: objects });
       await prepared;
       stopInterceptingRuns();
-      traceReconciles((report) => process.stdout.write(`${reportPrefix}${JSON.stringify(report)}\n`));
+      traceOperator((message) => process.stdout.write(`${reportPrefix}${JSON.stringify(message)}\n`));
       const election = await localElection(objects);
       await operator.withLeaderElection(election).probes({ host: '127.0.0.1' }).run();
     } catch (error) {
       notifyParent({ failed: messageOf(error) });
     }
+    inspector.close(); // otherwise Node waits for the debugger to disconnect, and the next process cannot have the port
   },
 };
 
@@ -75,6 +78,9 @@ export interface OperatorHost {
   readonly env: Readonly<Record<string, string>>;
   /** Receives the operator's output. */
   readonly print: (text: string) => void;
+  readonly mask: ValueMask;
+  /** The port for a debugger; undefined for none. */
+  readonly inspectPort: number | undefined;
 }
 
 /** @throws Error if the process exits first */
@@ -92,16 +98,19 @@ export class OperatorProcess implements AsyncDisposable {
   readonly #child: ChildProcess;
   readonly #exited: Promise<unknown>;
   #isStopping = false;
-  readonly log: ReconcileLog = new ReconcileLog();
+  readonly log: ReconcileLog;
   /** Resolves with the reason when the operator has failed to start or has exited. */
   readonly ended: Promise<string>;
   /** Resolves when `prepare` has finished. */
   readonly prepared: Promise<void>;
 
-  constructor(file: string, { prepare, onLoaded, env, print }: OperatorHost) {
+  constructor(file: string, { prepare, onLoaded, env, print, mask, inspectPort }: OperatorHost) {
+    this.log = new ReconcileLog(mask);
+    const inspect = inspectPort === undefined ? [] : [`--inspect=127.0.0.1:${inspectPort}`];
     // In its own process group, so that a Ctrl-C in the terminal reaches only the command, which then stops it once.
     const child = fork(process.argv[1] ?? '', ['operate', file], {
       env: { ...process.env, ...env },
+      execArgv: [...process.execArgv, '--enable-source-maps', ...inspect],
       detached: true,
       stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
     });

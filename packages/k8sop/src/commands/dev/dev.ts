@@ -4,24 +4,28 @@ import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { KubeObject } from '@k8sop/builders';
 import { CommandError } from '../command-error.ts';
-import { type Command, messageOf, onlyOne, type Output, readArguments, timeoutOf } from '../command.ts';
+import { type Command, messageOf, onlyOne, type Output, readArguments, timeoutOf, UsageError } from '../command.ts';
 import { DevCluster } from './dev-cluster.ts';
 import { type Settled, untilSettled } from './dev-once.ts';
 import { OperatorProcess } from './dev-operator.ts';
 import { withWebhookAddress, webhookVariables } from './dev-webhooks.ts';
-import { objectTree } from '../object-tree.ts';
+import { objectTree, titleOf } from '../object-tree.ts';
 import { ReconcileLog } from './reconcile-log.ts';
 import { Samples } from '../samples.ts';
 import { SourceWatch } from './source-watch.ts';
+import { TypeCheck } from './type-check.ts';
+import { ValueMask } from './value-mask.ts';
 
 export const devCommand: Command = {
   usage: `Usage: k8sop dev FILE [options]
 
 Starts a Kubernetes API server on this machine, installs the operator's CRDs, applies the samples and runs the operator.
-It prints KUBECONFIG=… for your kubectl, and one line per reconcile. Each save restarts the operator. A sample is applied
-again only when it or a CRD changes, so your edits with kubectl persist. An invalid sample is reported and skipped.
-Workloads become ready on a simulated node; no container runs.
+It prints KUBECONFIG=… for your kubectl, each admission, and each reconcile with its triggers and the values that it changed.
+The values of Secrets are masked. Each save restarts the operator, and checks the types if the project has TypeScript.
+A sample is applied again only when it or a CRD changes, so your edits with kubectl persist. An invalid sample is reported
+and skipped. Workloads become ready on a simulated node; no container runs.
 
 Press Enter to print the reconciled objects and their children. Ctrl-C stops everything and removes all files.
 
@@ -29,18 +33,22 @@ FILE is a module that exports the operator, or that calls .run() on it. Leader e
 RBAC permissions that k8sop manifests would grant.
 
   --samples PATH    a YAML file or a folder of them (default: the folder samples, if it exists)
+  --inspect[=PORT]  open Node's debugger in the operator's process, on 127.0.0.1 and on the same port after each save
+                    (default: 9229)
   --once            exit with 0 when the samples have settled: the queue is empty, and every Ready condition is true.
                     Exit with 1 if a sample is skipped, a reconcile fails or a request is denied
   --timeout DURATION
                     with --once: how long the samples may take to settle, such as 2m; a number is seconds (default: 60s)
 `,
   async run(args, output) {
-    const { values, positionals } = readArguments(args, {
+    const { values, positionals } = readArguments(args.map(withInspectPort), {
       samples: { type: 'string' },
+      inspect: { type: 'string' },
       once: { type: 'boolean', default: false },
       timeout: { type: 'string', default: '60' },
     });
     const limitMs = timeoutOf(values.timeout);
+    const inspectPort = values.inspect === undefined ? undefined : portOf(values.inspect);
     const file = onlyOne(positionals, 'the FILE of the operator, such as src/operator.ts');
     const found = await stat(file).catch(() => undefined);
     if (found === undefined) throw new CommandError('MODULE_INVALID', `${file} does not exist`);
@@ -53,14 +61,16 @@ RBAC permissions that k8sop manifests would grant.
     const stop = interruption();
     const stopped = once(stop, 'abort').then(() => 'stopped' as const);
 
-    await using cluster = await DevCluster.start();
+    const mask = new ValueMask();
+    await using cluster = await DevCluster.start((object) => mask.addStored(object));
     const [port, webhookPort] = await Promise.all([freePort(), freePort()]);
     const webhookAddress = `127.0.0.1:${webhookPort}`;
     using sources = new SourceWatch((saved) => samples.has(saved));
     sources.add(resolve(file));
     output.out(`KUBECONFIG=${cluster.kubeconfig}\n`);
     const warn = (message: string): void => output.err(`k8sop dev: ${message}\n`);
-    let log = new ReconcileLog();
+    using types = new TypeCheck(file, warn);
+    let log = new ReconcileLog(mask);
     const printTree = async (): Promise<void> => {
       const hasColor = process.stdout.isTTY && process.stdout.hasColors();
       const tree = objectTree(await cluster.customResources(), await cluster.builtInObjects(), hasColor, (object) =>
@@ -69,6 +79,10 @@ RBAC permissions that k8sop manifests would grant.
       output.out(tree === '' ? 'the cluster has no custom resource, and no object was reconciled\n' : tree);
     };
     let skipped: readonly string[] = [];
+    const applySample = (object: KubeObject): Promise<void> => {
+      mask.addSample(object);
+      return cluster.applySample(object);
+    };
     const host = {
       env: {
         KUBECONFIG: cluster.operatorKubeconfig,
@@ -78,6 +92,8 @@ RBAC permissions that k8sop manifests would grant.
       },
       onLoaded: (loaded: string) => sources.add(loaded),
       print: output.out,
+      mask,
+      inspectPort,
       prepare: async (manifests: Parameters<DevCluster['prepare']>[0], start: () => Promise<void>) => {
         for (const sample of await samples.files()) sources.add(sample);
         const crds = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition');
@@ -86,14 +102,18 @@ RBAC permissions that k8sop manifests would grant.
         }
         await cluster.prepare(withWebhookAddress(manifests, webhookAddress));
         if (webhookVariables(manifests) !== undefined) await start(); // the samples pass through the webhooks
-        skipped = await samples.apply(crds, (object) => cluster.applySample(object), warn);
+        const earlier = samples.objects;
+        skipped = await samples.apply(crds, applySample, warn);
         for (const problem of skipped) warn(problem);
+        for (const object of await leftBehind(earlier, samples.objects, cluster))
+          warn(`${titleOf(object)} is no longer among the samples, and stays in the cluster; delete it with kubectl`);
       },
     };
 
     if (values.once) {
       await using operator = new OperatorProcess(file, host);
       log = operator.log;
+      types.start();
       const over = new AbortController();
       const result = await Promise.race([
         operator.ended.then((reason) => Promise.reject(new CommandError('DEV_FAILED', reason))),
@@ -112,6 +132,7 @@ RBAC permissions that k8sop manifests would grant.
     while (!stop.aborted) {
       await using operator = new OperatorProcess(file, host);
       log = operator.log;
+      types.start();
       const saved = sources.saved();
       const first = await Promise.race([operator.ended.then((reason) => ({ reason })), stopped, saved]);
       if (typeof first !== 'object') continue;
@@ -120,6 +141,29 @@ RBAC permissions that k8sop manifests would grant.
     }
   },
 };
+
+/** `parseArgs` has no options whose value is optional. */
+function withInspectPort(arg: string): string {
+  return arg === '--inspect' ? '--inspect=9229' : arg;
+}
+
+/** @throws UsageError */
+function portOf(value: string): number {
+  if (/^[1-9]\d*$/.test(value) && Number(value) >= 1024 && Number(value) <= 65_535) return Number(value);
+  throw new UsageError(`--inspect=${value} must be a port from 1024 to 65535, such as --inspect=9229`);
+}
+
+/** The objects that were removed from the samples, and still exist. */
+async function leftBehind(
+  earlier: readonly KubeObject[],
+  current: readonly KubeObject[],
+  cluster: DevCluster,
+): Promise<readonly KubeObject[]> {
+  const titles = new Set(current.map((object) => titleOf(object, 'default')));
+  const removed = earlier.filter((object) => !titles.has(titleOf(object, 'default')));
+  const exists = await Promise.all(removed.map((object) => cluster.has(object)));
+  return removed.filter((_, index) => exists[index]);
+}
 
 /** Listens only to a terminal: in a script, stdin belongs to the script. */
 function onEnter(listener: () => Promise<void>, { out }: Output): Disposable | undefined {

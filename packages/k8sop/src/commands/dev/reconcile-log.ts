@@ -1,14 +1,19 @@
-/** The output of `k8sop dev`: one line per reconcile between the operator's own log lines, with repeated failures collapsed. */
+/** The output of `k8sop dev`: each reconcile and admission between the operator's own log lines, with repeated failures and loops collapsed. */
 import type { ObjectMeta } from '@k8sop/builders';
+import { describeLoop } from '@k8sop/runtime';
 import { clockOf, entryOf, failureOf, readableLine } from '../readable-line.ts';
-import type { ReconcileReport } from './reconcile-trace.ts';
+import { printable } from '../terminal.ts';
+import { changeLines } from './change-lines.ts';
+import type { DevAdmission, DevReconcile } from './reconcile-trace.ts';
+import type { ValueMask } from './value-mask.ts';
 
 /** Reports share the operator's stdout with its log, which keeps both in order. */
 export const reportPrefix = '\u001ek8sop:';
+const maxCauses = 3;
 
 /** The reconciles of one object that threw the same error in a row. */
 interface Streak {
-  readonly report: ReconcileReport;
+  readonly report: DevReconcile;
   readonly count: number;
 }
 
@@ -17,8 +22,15 @@ export class ReconcileLog {
   /** By controller and key. */
   readonly #streaks: Map<string, Streak> = new Map();
   /** By key, then controller: the last reconcile of each object. */
-  readonly #last: Map<string, Map<string, ReconcileReport>> = new Map();
+  readonly #last: Map<string, Map<string, DevReconcile>> = new Map();
+  /** By controller and key: the loop that an object is in, as a sentence. */
+  readonly #loops: Map<string, string> = new Map();
+  readonly #mask: ValueMask;
   #count = 0;
+
+  constructor(mask: ValueMask) {
+    this.#mask = mask;
+  }
 
   /** How many reconciles have ended. */
   get count(): number {
@@ -30,8 +42,13 @@ export class ReconcileLog {
     return [...this.#streaks.values()].map(({ report }) => `${report.key}: ${report.err?.message}`);
   }
 
+  /** One sentence for each object whose reconciles are in a loop. */
+  get loops(): readonly string[] {
+    return [...this.#loops.values()];
+  }
+
   /** The last reconcile of an object by each of its controllers. `resource` is such as `deployments.apps`, with which their names end. */
-  lastOf(resource: string, { namespace, name }: ObjectMeta): readonly ReconcileReport[] {
+  lastOf(resource: string, { namespace, name }: ObjectMeta): readonly DevReconcile[] {
     const reports = this.#last.get(namespace === undefined ? `${name}` : `${namespace}/${name}`)?.values() ?? [];
     return [...reports].filter(
       ({ controller, outcome }) => outcome !== 'gone' && `.${controller}`.endsWith(`.${resource}`),
@@ -41,50 +58,81 @@ export class ReconcileLog {
   /** The text to print for a line of the operator's stdout; undefined if it adds nothing. */
   read(line: string): string | undefined {
     const at = line.lastIndexOf(reportPrefix);
-    if (at >= 0) {
-      const text = this.#reported(JSON.parse(line.slice(at + reportPrefix.length)) as ReconcileReport);
-      return at === 0 ? text : `${line.slice(0, at)}\n${text ?? ''}`.trimEnd(); // the operator left a line unfinished
-    }
-    const entry = entryOf(line);
-    const streak = this.#streaks.get(`${String(entry?.['controller'])} ${String(entry?.['key'])}`);
-    if (entry === undefined || streak === undefined || streak.report.reconcileId !== entry['reconcileId']) {
-      return readableLine(line);
-    }
-    // The runtime logs the failure that was just printed.
-    return streak.count === 1 && typeof entry['remedy'] === 'string' ? `  ${entry['remedy']}` : undefined;
+    if (at < 0) return this.#logged(line);
+    const message = JSON.parse(line.slice(at + reportPrefix.length)) as DevReconcile | DevAdmission;
+    const text = 'admission' in message ? this.#admitted(message) : this.#reconciled(message);
+    return at === 0 ? text : `${line.slice(0, at)}\n${text ?? ''}`.trimEnd(); // the operator left a line unfinished
   }
 
-  #reported(report: ReconcileReport): string | undefined {
-    const { controller, key, time, tookMs, outcome, err } = report;
+  /** The runtime logs each reconcile after its report was printed, so only the remedy of a failure or a loop is new. */
+  #logged(line: string): string | undefined {
+    const entry = entryOf(line);
+    const last = this.#last.get(String(entry?.['key']))?.get(String(entry?.['controller']));
+    if (entry === undefined || last === undefined || last.reconcileId !== entry['reconcileId'])
+      return readableLine(line);
+    if (entry.err !== undefined && last.err === undefined) return readableLine(line); // Degraded could not be cleared
+    const isRepeated = entry.err !== undefined && this.#streaks.get(idOf(last))?.count !== 1;
+    return !isRepeated && typeof entry['remedy'] === 'string' ? `  ${entry['remedy']}` : undefined;
+  }
+
+  #reconciled(report: DevReconcile): string | undefined {
+    const { controller, key, time, loop } = report;
     this.#count++;
     this.#controllers.add(controller);
     this.#last.set(key, (this.#last.get(key) ?? new Map()).set(controller, report));
     const subject = `${clockOf(time)} ${key}${this.#controllers.size > 1 ? ` (${controller})` : ''}`;
-    const id = `${controller} ${key}`;
-    const before = this.#streaks.get(id);
-    if (err === undefined) {
-      this.#streaks.delete(id);
-      const recovery = before?.report.outcome === 'failed' ? ` after ${counted(before.count, 'failure')}` : '';
-      return `${subject} ${outcome === 'gone' ? 'released' : 'reconciled'} in ${tookMs} ms${recovery}${effectsOf(report)}`;
-    }
+    const text = report.err === undefined ? this.#returned(report) : this.#threw(report, report.err);
+    const wasLooping = this.#loops.has(idOf(report));
+    if (loop === undefined) this.#loops.delete(idOf(report));
+    else this.#loops.set(idOf(report), `${key} is in a loop: ${printable(describeLoop(loop))}`);
+    if (loop === undefined || report.err !== undefined) return text && `${subject} ${text}`;
+    return wasLooping ? undefined : `${subject} is in a loop: ${printable(describeLoop(loop))}; repeats are not shown`;
+  }
+
+  #returned(report: DevReconcile): string {
+    const before = this.#streaks.get(idOf(report));
+    this.#streaks.delete(idOf(report));
+    const failures = before?.count === 1 ? '1 failure' : `${before?.count} failures`;
+    const recovery = before?.report.outcome === 'failed' ? ` after ${failures}` : '';
+    const verb = report.outcome === 'gone' ? 'released' : report.outcome;
+    return `${verb} in ${report.durationMs} ms${recovery}, ${because(report)}${this.#changes(report)}`;
+  }
+
+  #threw(report: DevReconcile, err: NonNullable<DevReconcile['err']>): string | undefined {
+    const before = this.#streaks.get(idOf(report));
     const count = before?.report.err?.message === err.message ? before.count + 1 : 1;
-    this.#streaks.set(id, { report, count });
-    if (outcome === 'waiting') return count === 1 ? `${subject} waits: ${err.message}` : undefined;
-    if (count === 1) return `${subject} failed in ${tookMs} ms${effectsOf(report)}${failureOf(err)}`;
-    return count === 2 ? `${subject} failed again; retries with the same error are not shown` : undefined;
+    this.#streaks.set(idOf(report), { report, count });
+    const changes = this.#changes(report);
+    if (report.outcome === 'waiting')
+      return count === 1 || changes !== '' ? `waits: ${err.message}; it ran ${because(report)}${changes}` : undefined;
+    if (count === 1) return `failed in ${report.durationMs} ms, ${because(report)}${changes}${failureOf(err)}`;
+    if (changes !== '') return `failed again, ${because(report)}${changes}`;
+    return count === 2 ? 'failed again; retries with the same error are not shown' : undefined;
+  }
+
+  /** Indented lines to append. */
+  #changes({ key, written }: DevReconcile): string {
+    const masked = written.map((object) => this.#mask.written(object));
+    return changeLines(masked, key)
+      .map((line) => `\n${line}`)
+      .join('');
+  }
+
+  #admitted({ time, admission }: DevAdmission): string {
+    const { key, kind, operation, webhook, denial, changed, warnings } = admission;
+    const verb = denial === undefined ? (changed.length === 0 ? 'allowed' : 'changed') : 'denied';
+    const details = [denial ?? changed.join(', '), ...warnings.map((warning) => `warning: ${warning}`)].filter(Boolean);
+    const suffix = details.length === 0 ? '' : `: ${this.#mask.text(details.join('; '))}`;
+    return printable(`${clockOf(time)} ${key} ${operation} of ${kind} ${verb} by ${webhook}${suffix}`);
   }
 }
 
-/** Such as `: 1 Deployment changed, 2 Services unchanged, status changed`. */
-function effectsOf({ effects, isStatusChanged }: ReconcileReport): string {
-  const parts = Object.entries(effects).map(([effect, count]) =>
-    effect.replace(/^\S+/, (kind) => counted(count, kind)),
-  );
-  if (isStatusChanged) parts.push('status changed');
-  return parts.length === 0 ? '' : `: ${parts.join(', ')}`;
+function idOf({ controller, key }: DevReconcile): string {
+  return `${controller} ${key}`;
 }
 
-function counted(count: number, noun: string): string {
-  if (count === 1) return `1 ${noun}`;
-  return `${count} ${`${noun}s`.replace(/(?<![aeiou])ys$/, 'ies').replace(/(?<=s|x|ch|sh)s$/, 'es')}`;
+/** Such as `because its spec changed`. */
+function because({ causes }: DevReconcile): string {
+  const more = causes.length > maxCauses ? [`${causes.length - maxCauses} more`] : [];
+  return `because ${printable([...causes.slice(0, maxCauses), ...more].join(' and '))}`;
 }

@@ -28,15 +28,24 @@ export function uncertain(draft: DraftFinding, reason?: string): DraftFinding {
 
 export function maskedFinding(draft: DraftFinding, mask: SecretMask): Finding {
   const { object, describedFields, ...rest } = draft;
-  const holdsSecrets = draft.subject !== undefined && isSecret({ ...draft.subject, metadata: {} });
-  const fields = draft.fields.map(({ path, ...values }): FieldChange => {
+  const fields = maskedFields(draft.subject, draft.fields, mask);
+  const description = (): string => describeFields(fields.slice(0, describedFields));
+  const summary = mask.text(summaryOf(draft, fieldsPlaceholder)).replace(fieldsPlaceholder, description);
+  return { ...rest, summary, fields, ...(object === undefined ? {} : { object: maskedObject(object, mask) }) };
+}
+
+/** The fields of `subject`, without the data of a Secret, and without the values that `mask` knows. */
+export function maskedFields(
+  subject: Pick<KubeObject, 'apiVersion' | 'kind'> | undefined,
+  fields: readonly FieldChange[],
+  mask: SecretMask,
+): readonly FieldChange[] {
+  const holdsSecrets = subject !== undefined && isSecret({ ...subject, metadata: {} });
+  return fields.map(({ path, ...values }) => {
     const isData = holdsSecrets && /^data\b|last-applied-configuration/.test(path);
     const masked = Object.entries(values).map(([side, value]) => [side, isData ? maskedValue : mask.json(value)]);
     return { path: mask.name(path), ...Object.fromEntries(masked) };
   });
-  const description = (): string => describeFields(fields.slice(0, describedFields));
-  const summary = mask.text(summaryOf(draft, fieldsPlaceholder)).replace(fieldsPlaceholder, description);
-  return { ...rest, summary, fields, ...(object === undefined ? {} : { object: maskedObject(object, mask) }) };
 }
 
 export function summaryOf({ summary }: DraftFinding, fields: string): string {

@@ -2,6 +2,7 @@
 import type { VersionedObject } from '../conversion/converter.ts';
 import { parseExact } from '../exact-json.ts';
 import { isJsonObject, memberOf } from '../json-object.ts';
+import { reportAdmission } from './admission-report.ts';
 import type { PatchOperation } from './json-patch.ts';
 import type { ReviewOutcomes } from '../review-outcomes.ts';
 import { notJson, type Route } from '../webhook-route.ts';
@@ -52,7 +53,7 @@ export function guarded<T extends Verdict>(
   outcomes: ReviewOutcomes,
   failurePolicy: 'Fail' | 'Ignore' = 'Fail',
 ): (request: ReviewRequest) => Promise<T | Verdict> {
-  return async (request) => {
+  const verdictOn = async (request: ReviewRequest): Promise<T | Verdict> => {
     try {
       const verdict = await decide(request);
       outcomes.decided(webhook, verdict.allowed ? 'allowed' : 'denied');
@@ -62,6 +63,11 @@ export function guarded<T extends Verdict>(
       if (failurePolicy === 'Fail') return denied(500, `the webhook failed: ${message}`);
       return { ...allowed, warnings: [oneLine(`the webhook ${webhook} failed and was ignored: ${message}`)] };
     }
+  };
+  return async (request) => {
+    const verdict = await verdictOn(request);
+    reportAdmission(webhook, request, verdict);
+    return verdict;
   };
 }
 

@@ -32,8 +32,8 @@ export interface ReportWithValues {
   readonly error: Error | undefined;
 }
 
-/** Publishes each `ReportWithValues`. It is internal, because the values may be secrets. */
-export const devChannelName = 'k8sop:dev:reconcile';
+/** Publishes each `ReportWithValues`, and the webhooks' verdicts. It is internal, because the values may be secrets. */
+export const devChannelName = 'k8sop:dev';
 const devChannel = channel(devChannelName);
 const loopRemedy = 'apply the same value for the same spec; keep a time or a random value in the status or in a Secret';
 

@@ -1,0 +1,59 @@
+/**
+ * What the embedded API server has stored for each reconcile. A header names the reconcile that sends a request, and the server commits
+ * inside the asynchronous context of that request. So the log does not depend on responses or caches, as the runtime's reports do.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { IncomingMessage } from 'node:http';
+import { type ClusterAuth, currentReconcile, type KubeObject } from '@k8sop/runtime';
+
+export interface Commit {
+  /** Undefined for a creation. */
+  readonly before: KubeObject | undefined;
+  /** Undefined for a deletion. */
+  readonly after: KubeObject | undefined;
+}
+
+const header = 'x-model-reconcile';
+const requestChannel = 'http.server.request.start';
+
+export class CommitLog implements Disposable {
+  readonly #sender = new AsyncLocalStorage<unknown>();
+  readonly #commits = new Map<unknown, Commit[]>();
+  readonly #onRequest = (message: unknown): void => {
+    const { request } = message as { readonly request: IncomingMessage };
+    const enter = (): void => this.#sender.enterWith(request.headers[header]);
+    enter();
+    request.once('end', enter); // the server handles a request with a body in a later listener of this event
+  };
+
+  constructor() {
+    subscribe(requestChannel, this.#onRequest);
+  }
+
+  /** `auth`, with the header. */
+  marking(auth: ClusterAuth): ClusterAuth {
+    return {
+      ...auth,
+      async credentials(...args) {
+        const credentials = await auth.credentials(...args);
+        return { ...credentials, headers: { ...credentials.headers, [header]: currentReconcile()?.reconcileId ?? '' } };
+      },
+    };
+  }
+
+  /** The server's `onChange`. */
+  add(commit: Commit): void {
+    const reconcileId = this.#sender.getStore();
+    if (!reconcileId || (commit.after ?? commit.before)?.kind === 'Event') return;
+    this.#commits.set(reconcileId, [...this.of(reconcileId), commit]);
+  }
+
+  of(reconcileId: unknown): readonly Commit[] {
+    return this.#commits.get(reconcileId) ?? [];
+  }
+
+  [Symbol.dispose](): void {
+    unsubscribe(requestChannel, this.#onRequest);
+  }
+}

@@ -1,0 +1,46 @@
+/**
+ * Decides which values `k8sop dev` may print. It lives as long as the command, so it also knows the Secrets that were deleted, or that
+ * an earlier process of the operator has read.
+ */
+import type { KubeObject } from '@k8sop/builders';
+import { maskedFields, maskedValue, SecretMask } from '@k8sop/operator/plan';
+import type { FieldChange } from '@k8sop/runtime';
+import type { WrittenObject } from './change-lines.ts';
+
+export class ValueMask {
+  readonly #secrets = new SecretMask();
+  /** By `idOf`: the values in a sample. They are older than the command, and may come from a Secret that it has never seen. */
+  readonly #ofSamples = new Map<string, ReadonlySet<unknown>>();
+
+  /** Call it for every object that the cluster stores. */
+  addStored(object: KubeObject): void {
+    this.#secrets.addObject(object);
+  }
+
+  addSample(object: KubeObject): void {
+    const id = idOf({ kind: object.kind, ...object.metadata });
+    this.#ofSamples.set(id, new Set([...(this.#ofSamples.get(id) ?? []), ...scalarsOf(object)]));
+  }
+
+  text(text: string): string {
+    return this.#secrets.text(text);
+  }
+
+  written(object: WrittenObject): WrittenObject {
+    const ofSample = this.#ofSamples.get(idOf(object));
+    const isFromSample = ({ path, before }: FieldChange): boolean =>
+      ofSample !== undefined && !/^status\b/.test(path) && scalarsOf(before).some((value) => ofSample.has(value));
+    const fields = object.fields.map((field) => (isFromSample(field) ? { ...field, before: maskedValue } : field));
+    return { ...object, fields: maskedFields(object, fields, this.#secrets) };
+  }
+}
+
+/** A sample without a namespace is applied to `default`. */
+function idOf({ kind, namespace = 'default', name }: { kind: string; namespace?: string; name?: string }): string {
+  return `${kind} ${namespace}/${name}`;
+}
+
+function scalarsOf(value: unknown): readonly unknown[] {
+  if (typeof value === 'object' && value !== null) return Object.values(value).flatMap(scalarsOf);
+  return value === undefined ? [] : [value];
+}

@@ -1,0 +1,78 @@
+/** One session of `k8sop dev`, with a debugger attached, across several saves. */
+import { once } from 'node:events';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { freePorts } from '../../raft-grpc/test/free-ports.ts';
+import { DevSession } from './dev-session.ts';
+import { checkout } from './empty-project.ts';
+
+const files = {
+  'package.json': '{ "type": "module" }',
+  'tsconfig.json': '{ "compilerOptions": { "types": [] }, "files": ["src/greeting.ts"] }',
+  'src/greeting.ts': "export const greeting: string = 'hello';",
+  'src/operator.ts': `import { customResource, Operator, Type } from 'k8sop';
+    import { Container, Deployment, Secret } from 'k8sop/builders';
+    import { greeting } from './greeting.ts';
+    const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });
+    export const operator = new Operator(Site).owns(Deployment).uses(Secret, ['get']).validate(() => undefined)
+      .reconcile(async (ctx) => {
+        const { data } = await ctx.get(Secret, 'login');
+        const url = 'db://' + atob(data.password) + '@one';
+        const app = new Container('app', 'site:1').env('GREETING', greeting).env('URL', url).env('AT', 'fixed');
+        await ctx.apply(new Deployment(ctx.name).container(app));
+      });`,
+  'samples/login.yaml':
+    '{ apiVersion: v1, kind: Secret, metadata: { name: login }, stringData: { password: s3cr3t-one } }',
+  'samples/shop.yaml': '{ apiVersion: example.com/v1, kind: Site, metadata: { name: shop }, spec: {} }',
+};
+
+async function createProject(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'k8sop-dev-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await symlink(join(checkout, 'apps/webapp-operator/node_modules'), join(folder, 'node_modules'));
+  for (const [file, text] of Object.entries(files)) {
+    await mkdir(dirname(join(folder, file)), { recursive: true });
+    await writeFile(join(folder, file), text);
+  }
+  return folder;
+}
+
+/** Resolves with the command line of the process that listens for debuggers, and stays attached to it. */
+async function attachDebugger(port: number): Promise<string> {
+  const targets = (await (await fetch(`http://127.0.0.1:${port}/json`)).json()) as [{ webSocketDebuggerUrl: string }];
+  const socket = new WebSocket(targets[0].webSocketDebuggerUrl);
+  await once(socket, 'open');
+  socket.send(JSON.stringify({ id: 1, method: 'Runtime.evaluate', params: { expression: 'process.argv.join(" ")' } }));
+  const [{ data }] = (await once(socket, 'message')) as [{ data: string }];
+  return data;
+}
+
+it('shows admissions, masked values, type errors, removed samples and a loop, and keeps the port of the debugger', async () => {
+  const folder = await createProject();
+  const [port = 0] = await freePorts(1);
+  const k8sop = ['--conditions=@k8sop/source', join(checkout, 'packages/k8sop/src/bin/k8sop.ts')];
+  await using dev = new DevSession(folder, k8sop, `--inspect=${port}`);
+  await dev.prints(/default\/shop CREATE of Site allowed by \/validate\/sites\.example\.com/);
+  await dev.prints(/default\/shop reconciled in \d+ ms, because it was created\n {2}Deployment shop +created/);
+  expect(await attachDebugger(port)).toContain('operate src/operator.ts');
+
+  await dev.save('src/greeting.ts', "string = 'hello'", "number = 'welcome'");
+  await dev.prints(/ {2}Deployment shop +env GREETING: hello → welcome \(restarts pods\)/);
+  await dev.prints(/type errors:\n {2}src\/greeting\.ts.*not assignable to type 'number'/);
+  expect(await attachDebugger(port)).toContain('operate src/operator.ts');
+
+  await dev.save('samples/login.yaml', 's3cr3t-one', 's3cr3t-two');
+  await dev.prints(/env URL changed/);
+
+  await rm(join(folder, 'samples/shop.yaml'));
+  await dev.prints(/Site shop is no longer among the samples, and stays in the cluster/);
+
+  await dev.save('src/operator.ts', "'fixed'", 'new Date().toISOString()');
+  await dev.prints(
+    /default\/shop is in a loop: each reconcile changes env AT of Deployment shop.*\n {2}apply the same/,
+  );
+  expect(await dev.interrupt()).toEqual([0, null]);
+  expect(dev.output).not.toMatch(/s3cr3t|Waiting for the debugger/);
+}, 300_000);
