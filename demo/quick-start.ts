@@ -60,7 +60,9 @@ async function runScenario(): Promise<void> {
   await step('operator', launchOperator);
   await step('create', createTwoWebApps);
   await step('edit', editOne);
+  await showLogLine('default/shop', 'its spec changed');
   await step('self-heal', deleteChild);
+  await showLogLine('default/hello', 'Deployment hello changed');
   await step('delete', deleteOne);
   let plan = '';
   await step('plan', async () => {
@@ -79,6 +81,14 @@ async function step(name: string, happens: () => Promise<string>): Promise<void>
     const ms = Math.round((performance.now() - fromMs) * 10) / 10;
     steps.push({ name, ms });
     return { tells, ms };
+  });
+}
+
+/** Prints the part of the operator's log line that says why it reconciled `key`, and what it changed. */
+async function showLogLine(key: string, trigger: string): Promise<void> {
+  await storyteller.step('log', async () => {
+    const line = await operator?.logged((one) => one['key'] === key && String(one['triggers']).includes(trigger));
+    return { tells: JSON.stringify(line, ['triggers', 'changes']) };
   });
 }
 

@@ -15,7 +15,11 @@ export class DevSession implements AsyncDisposable {
   #readTo = 0;
 
   /** `command`: the arguments of Node up to the command `k8sop`. */
-  constructor(folder: string, command = ['node_modules/k8sop/dist/bin/k8sop.js'], ...options: string[]) {
+  constructor(
+    folder: string,
+    command: readonly string[] = ['node_modules/k8sop/dist/bin/k8sop.js'],
+    ...options: string[]
+  ) {
     this.#folder = folder;
     const args = [...command, 'dev', 'src/operator.ts', ...options];
     this.#child = spawn(process.execPath, args, { cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });

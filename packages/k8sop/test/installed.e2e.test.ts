@@ -346,14 +346,14 @@ describe('the installed package k8sop', () => {
     it('continues under k8sop dev when the kind is renamed, broken and fixed', async () => {
       await using dev = new DevSession(folder());
       await dev.prints(
-        /default\/shop reconciled in \d+ ms, because .*\n(.*\n)? {2}Deployment shop +created\n {2}Service shop +created/,
+        /default\/shop reconciled in \d+ ms, because .*\n( .*\n)* {2}Deployment shop +created\n {2}Service shop +created/,
       );
 
       await dev.save('src/operator.ts', 'WebApp', 'Shop');
       await dev.prints(/controller leads.*kind=Shop/);
       await dev.prints(/^k8sop dev: samples\/shop\.yaml: WebApp shop is skipped: .*example\.com\/v1 Shop/m);
       await dev.save('samples/shop.yaml', 'WebApp', 'Shop');
-      await dev.prints(/default\/shop reconciled in \d+ ms, because .*\n(.*\n)? {2}Deployment shop +created/);
+      await dev.prints(/default\/shop reconciled in \d+ ms, because .*\n( .*\n)* {2}Deployment shop +created/);
 
       await dev.save('src/operator.ts', 'export const operator', "throw new Error('half done'); export const operator");
       await dev.prints(/operator\.ts:\d+: half done; the operator restarts when you save/);

@@ -117,6 +117,17 @@ describe('the output of k8sop dev', () => {
     expect(log.unfinished).toEqual([]);
   });
 
+  it('names the edit of a sample as the trigger, although its save has restarted the operator', () => {
+    const started = (generation: number) => report({ causes: ['the controller started'], generation });
+    const first = new ReconcileLog(new ValueMask());
+    first.read(started(1));
+    const afterSave = (generation: number) => new ReconcileLog(new ValueMask(), first).read(started(generation));
+    expect([afterSave(1), afterSave(2)]).toEqual([
+      expect.stringContaining('because the controller started'),
+      reconciled,
+    ]);
+  });
+
   it('names the controller once there are several', () => {
     expect(printed(report(), report({ controller: 'dns' })).at(-1)).toContain('shop/orders (dns) reconciled');
   });

@@ -2,6 +2,7 @@
  * Runs an operator against an API server, both in the process of the test. Only its election and its clock are replaced; that clock
  * runs with the machine's, and can be advanced.
  */
+import { emitWarning } from 'node:process';
 import type { ApiServer } from '@k8sop/apiserver';
 import type { GoDuration } from '@k8sop/builders/syntax';
 import {
@@ -60,7 +61,7 @@ export interface OperatorTest extends AsyncDisposable {
   ): Promise<T>;
   /** Resolves once the object does not exist. @throws RuntimeError as `until` does */
   untilGone(kind: AnyKind, name: string, options?: WaitOptions): Promise<void>;
-  /** Resolves once the operator has handled what the test did before: no reconcile is due or in progress. */
+  /** Resolves once the operator has handled what the test did before: no reconcile is due or in progress. After `within`, it prints the last reconciles as a warning, and keeps waiting. */
   idle(): Promise<void>;
   /**
    * Waits for reconciles in progress, then advances the clocks of operator and API server: whatever is due by then happens immediately.
@@ -120,8 +121,12 @@ export function runOperator<K extends AnyKind>(
     process = new OperatorProcess(cluster, partsOf(instanceOf(source)), interference);
     restarting = undefined;
   };
+  // A test runner's own timeout would end the wait without an explanation.
+  const warnOfBusyOperator = (): void =>
+    emitWarning(`t.idle(): the operator is still busy after ${withinMs} ms${cluster.log.textWithReconciles}`);
   const idle = async (): Promise<void> => {
-    await process.idle();
+    const warning = setTimeout(warnOfBusyOperator, withinMs).unref();
+    await process.idle().finally(() => clearTimeout(warning));
     await restarting?.then(idle);
   };
   const t: OperatorTest = {

@@ -181,7 +181,7 @@ it('an API server outage is one warning with the cause and one line on recovery,
   const lines = log.lines
     .slice(before)
     .filter(({ level }) => level !== 'debug')
-    .filter(({ msg }) => !msg.startsWith('watch interrupted'));
+    .filter(({ msg }) => !/^(watch interrupted|reconciled$)/.test(msg));
   expect(lines).toMatchObject([
     {
       level: 'warn',

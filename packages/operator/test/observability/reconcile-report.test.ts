@@ -43,8 +43,15 @@ function reportsOnChannel(): readonly ReconcileReport[] {
   const { asyncEnd } = tracingChannel('k8sop:reconcile');
   const keep = (fields: unknown): void => void reports.push((fields as { report: ReconcileReport }).report);
   asyncEnd.subscribe(keep);
-  onTestFinished(() => void asyncEnd.unsubscribe(keep));
+  onTestFinished(() => asyncEnd.unsubscribe(keep));
   return reports;
+}
+
+/** Returns the function that ends the subscription. */
+function onWarningAbout(subject: string, listener: (message: string) => void): () => void {
+  const onWarning = ({ message }: Error): void => void (message.includes(subject) && listener(message));
+  process.on('warning', onWarning);
+  return () => void process.off('warning', onWarning);
 }
 
 describe('the log', { timeout: 60_000 }, () => {
@@ -208,6 +215,23 @@ it('lists the last reconciles when a test times out', async () => {
   for (const image of ['shop:1', 'shop:2']) await t.linesAfter(t.apply(shop(image)));
   await expect(t.untilGone(WebApp, 'shop', { within: '10ms' })).rejects.toThrow(
     'default/shop reconciled, because its spec changed: Deployment shop: image changed (restarts pods)',
+  );
+}, 60_000);
+
+it('warns with the last reconciles while t.idle() waits for longer than `within`', async () => {
+  const { promise: warned, resolve } = Promise.withResolvers<unknown>();
+  onTestFinished(onWarningAbout('default/shop', resolve));
+  const steps = [Promise.resolve(), warned];
+  await using t = await testOperator(
+    webApps(async () => void (await steps.shift())),
+    { within: '500ms' },
+  );
+  await t.apply(shop('shop:1'));
+  await t.idle();
+  await t.apply(shop('shop:2'));
+  await t.idle();
+  expect(String(await warned)).toMatch(
+    /still busy after 500 ms\n {2}the last reconciles:\n {4}default\/shop reconciled/,
   );
 }, 60_000);
 

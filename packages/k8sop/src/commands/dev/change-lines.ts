@@ -32,8 +32,8 @@ function limited(phrases: readonly string[], count: number): readonly string[] {
 
 function describeField({ path, before, after }: FieldChange): string {
   const name = fieldName(path);
-  if (before === undefined) return `${name} added${withValue(after)}`;
-  if (after === undefined) return `${name} removed${withValue(before)}`;
+  if (before === undefined) return `${name} added${withValue(name, after)}`;
+  if (after === undefined) return `${name} removed${withValue(name, before)}`;
   // `"80"` and `80` differ only by their quotes.
   const show = typeof before === typeof after ? textOf : JSON.stringify;
   const [from, to] = [show(before), show(after)];
@@ -42,12 +42,12 @@ function describeField({ path, before, after }: FieldChange): string {
   return `${name}: ${excerpt(from, start)} → ${excerpt(to, start)}`;
 }
 
-/** A variable is shown by its `value`, and a condition by its `status`. Other maps are too long for a line. */
-function withValue(value: unknown): string {
+/** A variable is shown by its `value`, and a condition by its `status`. Other maps are too long for a line, and a finalizer is its own name. */
+function withValue(name: string, value: unknown): string {
   const isMap = typeof value === 'object' && value !== null && !Array.isArray(value);
   const fields = value as { readonly value?: unknown; readonly status?: unknown };
   const shown = isMap ? (fields.value ?? fields.status) : value;
-  return shown === undefined ? '' : `: ${excerpt(textOf(shown), 0)}`;
+  return shown === undefined || name.startsWith('finalizer ') ? '' : `: ${excerpt(textOf(shown), 0)}`;
 }
 
 /** JSON, which escapes control characters. A single word has no quotes. */

@@ -15,9 +15,8 @@ import type { Election } from '@k8sop/operator';
 import { type LeadershipGate, openGate } from '@k8sop/runtime';
 import { type Command, messageOf } from '../command.ts';
 import { webhookVariables } from './dev-webhooks.ts';
-import { ReconcileLog, reportPrefix } from './reconcile-log.ts';
+import { type ReconcileLog, reportPrefix } from './reconcile-log.ts';
 import { traceOperator } from './reconcile-trace.ts';
-import type { ValueMask } from './value-mask.ts';
 
 const stopLimitMs = 10_000;
 /** Log lines about the process, not about a controller. They are hidden during the shutdown that each save causes. */
@@ -78,7 +77,6 @@ export interface OperatorHost {
   readonly env: Readonly<Record<string, string>>;
   /** Receives the operator's output. */
   readonly print: (text: string) => void;
-  readonly mask: ValueMask;
   /** The port for a debugger; undefined for none. */
   readonly inspectPort: number | undefined;
 }
@@ -104,8 +102,8 @@ export class OperatorProcess implements AsyncDisposable {
   /** Resolves when `prepare` has finished. */
   readonly prepared: Promise<void>;
 
-  constructor(file: string, { prepare, onLoaded, env, print, mask, inspectPort }: OperatorHost) {
-    this.log = new ReconcileLog(mask);
+  constructor(file: string, { prepare, onLoaded, env, print, inspectPort }: OperatorHost, log: ReconcileLog) {
+    this.log = log;
     const inspect = inspectPort === undefined ? [] : [`--inspect=127.0.0.1:${inspectPort}`];
     // In its own process group, so that a Ctrl-C in the terminal reaches only the command, which then stops it once.
     const child = fork(process.argv[1] ?? '', ['operate', file], {

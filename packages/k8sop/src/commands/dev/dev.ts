@@ -92,7 +92,6 @@ RBAC permissions that k8sop manifests would grant.
       },
       onLoaded: (loaded: string) => sources.add(loaded),
       print: output.out,
-      mask,
       inspectPort,
       prepare: async (manifests: Parameters<DevCluster['prepare']>[0], start: () => Promise<void>) => {
         for (const sample of await samples.files()) sources.add(sample);
@@ -111,8 +110,7 @@ RBAC permissions that k8sop manifests would grant.
     };
 
     if (values.once) {
-      await using operator = new OperatorProcess(file, host);
-      log = operator.log;
+      await using operator = new OperatorProcess(file, host, log);
       types.start();
       const over = new AbortController();
       const result = await Promise.race([
@@ -130,8 +128,8 @@ RBAC permissions that k8sop manifests would grant.
 
     using _keys = onEnter(() => printTree().catch((error: unknown) => warn(messageOf(error))), output);
     while (!stop.aborted) {
-      await using operator = new OperatorProcess(file, host);
-      log = operator.log;
+      log = new ReconcileLog(mask, log);
+      await using operator = new OperatorProcess(file, host, log);
       types.start();
       const saved = sources.saved();
       const first = await Promise.race([operator.ended.then((reason) => ({ reason })), stopped, saved]);

@@ -26,10 +26,15 @@ export class ReconcileLog {
   /** By controller and key: the loop that an object is in, as a sentence. */
   readonly #loops: Map<string, string> = new Map();
   readonly #mask: ValueMask;
+  /** By controller and key: the generation that the previous process of the operator has reconciled last. */
+  readonly #earlierGenerations: ReadonlyMap<string, number | undefined>;
   #count = 0;
 
-  constructor(mask: ValueMask) {
+  /** `previous`: the log of the process before the last save. */
+  constructor(mask: ValueMask, previous?: ReconcileLog) {
     this.#mask = mask;
+    const reports = previous === undefined ? [] : [...previous.#last.values()].flatMap((last) => [...last.values()]);
+    this.#earlierGenerations = new Map(reports.map((report) => [idOf(report), report.generation]));
   }
 
   /** How many reconciles have ended. */
@@ -60,7 +65,7 @@ export class ReconcileLog {
     const at = line.lastIndexOf(reportPrefix);
     if (at < 0) return this.#logged(line);
     const message = JSON.parse(line.slice(at + reportPrefix.length)) as DevReconcile | DevAdmission;
-    const text = 'admission' in message ? this.#admitted(message) : this.#reconciled(message);
+    const text = 'admission' in message ? this.#admitted(message) : this.#reconciled(this.#withSampleEdit(message));
     return at === 0 ? text : `${line.slice(0, at)}\n${text ?? ''}`.trimEnd(); // the operator left a line unfinished
   }
 
@@ -73,6 +78,14 @@ export class ReconcileLog {
     if (entry.err !== undefined && last.err === undefined) return readableLine(line); // Degraded could not be cleared
     const isRepeated = entry.err !== undefined && this.#streaks.get(idOf(last))?.count !== 1;
     return !isRepeated && typeof entry['remedy'] === 'string' ? `  ${entry['remedy']}` : undefined;
+  }
+
+  /** Saving a sample also restarts the operator, so the new process takes the edit for its start. */
+  #withSampleEdit(report: DevReconcile): DevReconcile {
+    const earlier = this.#earlierGenerations.get(idOf(report));
+    const isFirst = this.#last.get(report.key)?.has(report.controller) !== true;
+    const isEdited = earlier !== undefined && (report.generation ?? earlier) > earlier;
+    return isFirst && isEdited ? { ...report, causes: ['its spec changed'] } : report;
   }
 
   #reconciled(report: DevReconcile): string | undefined {

@@ -4,7 +4,7 @@ import type { AdmissionReport } from '@k8sop/operator/plan';
 import { devChannelName, type ReconcileReport, type ReportWithValues } from '@k8sop/runtime';
 
 /** A report with the values of its fields, which are not masked yet. */
-export interface DevReconcile extends ReconcileReport, Pick<ReportWithValues, 'written'> {
+export interface DevReconcile extends ReconcileReport, Pick<ReportWithValues, 'written' | 'generation'> {
   readonly time: string;
   readonly err?: { readonly type: string; readonly message: string; readonly stack: string | undefined };
 }
@@ -20,8 +20,8 @@ export function traceOperator(send: (message: DevReconcile | DevAdmission) => vo
     const message = published as ReportWithValues | Pick<DevAdmission, 'admission'>;
     const time = new Date().toISOString();
     if ('admission' in message) return send({ time, ...message });
-    const { report, written, error } = message;
+    const { report, error, ...values } = message;
     const err = error && { type: error.name, message: error.message, stack: error.stack };
-    send({ ...report, written, time, ...(err && { err }) });
+    send({ ...report, ...values, time, ...(err && { err }) });
   });
 }

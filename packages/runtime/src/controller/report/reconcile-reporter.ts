@@ -30,6 +30,8 @@ export interface ReportWithValues {
   /** In the order of `report.changes`. */
   readonly written: readonly WrittenObject[];
   readonly error: Error | undefined;
+  /** Of the reconciled object. */
+  readonly generation: number | undefined;
 }
 
 /** Publishes each `ReportWithValues`, and the webhooks' verdicts. It is internal, because the values may be secrets. */
@@ -102,7 +104,8 @@ export class ReconcileReporter {
     };
     if (devChannel.hasSubscribers) {
       const error = 'error' in outcome ? outcome.error : undefined;
-      devChannel.publish({ report, written, error } satisfies ReportWithValues);
+      const generation = this.#histories.get(key)?.generation;
+      devChannel.publish({ report, written, error, generation } satisfies ReportWithValues);
     }
     return report;
   }

@@ -21,7 +21,7 @@ export interface Update {
   /** The resourceVersion that the request has as its precondition. */
   readonly lock: string | undefined;
   /** Whether the request alone leads from `before` to `after`. */
-  explains(before: KubeObject, after: KubeObject): boolean;
+  readonly explains: (before: KubeObject, after: KubeObject) => boolean;
 }
 
 export const unknownEffect: WriteEffect = { action: 'unknown', fields: [] };
@@ -46,8 +46,14 @@ export function effectOfUpdate(
   const bases = lock === undefined ? states.filter(({ object }) => explains(object, after)) : stateAt(lock);
   if (lock === undefined && bases.length === 0) return unknownEffect;
   const before = bases.find(({ metadataOnly }) => !metadataOnly)?.object;
-  if (subresource === 'status') return { action: 'status', fields: before ? statusChanges(before, after) : [] };
+  if (subresource === 'status') return { action: 'status', fields: before ? statusFields(before, after) : [] };
   return before === undefined ? { action: 'changes', fields: [] } : effectOnContent(before, after);
+}
+
+/** The status of a condition comes before its reason and its message. */
+function statusFields(before: KubeObject, after: KubeObject): readonly FieldChange[] {
+  const isOfCondition = ({ path }: FieldChange): number => Number(path.endsWith('].status'));
+  return statusChanges(before, after).toSorted((a, b) => isOfCondition(b) - isOfCondition(a));
 }
 
 function effectOnContent(before: KubeObject, after: KubeObject): WriteEffect {
