@@ -15,4 +15,5 @@ export {
 } from './label-selector.ts';
 export { isDns1035Label, isDnsLabel, isDnsSubdomain, isQualifiedName, namePatterns } from './names.ts';
 export { sameJson } from './same-json.ts';
+export { shellWord } from './shell-word.ts';
 export { isTimeZone } from './time-zone.ts';

@@ -60,8 +60,9 @@ export async function after(t: OperatorTest, change: KubeObject, namespace = 'de
 }
 
 /** The operator's cache of `resource` receives no more events. */
-export async function freezeWatch({ api }: Pick<OperatorTest, 'api'>, resource: string): Promise<void> {
+export async function freezeWatch({ api }: Pick<OperatorTest, 'api'>, resource: string): Promise<{ remove(): void }> {
   const armed = api.inject({ verb: 'watch', resource }, { delayMs: 600_000 });
   api.closeWatches({ resource });
   await expect.poll(() => armed.hits, { timeout: 30_000 }).toBeGreaterThan(0);
+  return armed;
 }

@@ -23,6 +23,7 @@ import type { ObjectWriter } from '../write/object-writer.ts';
 import type { OwnWrites } from '../write/own-writes.ts';
 import { Advice } from './diagnostics/advice.ts';
 import { ChildReplacement } from './children/child-replacement.ts';
+import { FormerChildren } from './children/former-children.ts';
 import { BoundedMap } from '../bounded-map.ts';
 import { StatuslessKinds } from './children/statusless-kinds.ts';
 import { controllerMetrics } from './diagnostics/controller-metrics.ts';
@@ -111,7 +112,7 @@ export class Controller {
       instance,
       isServerUnavailable: () => ports.informers.isServerUnavailable === true,
     });
-    const parts = { ...ports, spec, logger, metrics, queue: this.#queue };
+    const parts = { ...ports, spec, logger, metrics, queue: this.#queue, formerChildren: new FormerChildren() };
     this.#sources = new Sources({
       ...parts,
       isStandby: () => this.#leading === 0,

@@ -3,9 +3,8 @@ import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { readListed } from '../../client/live-list.ts';
 import { isObjectMissing, isOvertaken, isStatusError } from '../../client/status-error.ts';
-import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { formatKey, keyOf, keyTextOf } from '../../object/object-key.ts';
+import { formatKey, keyOf } from '../../object/object-key.ts';
 import { controllerRef } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { applyEntry } from '../../write/field-set.ts';
@@ -13,13 +12,16 @@ import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { Parent } from './child-deletion.ts';
 import { canReference, type Holder, holdersOf } from './child-ownership.ts';
+import type { FormerChildren } from './former-children.ts';
 import { type Access, accessTo, type Actor } from './object-access.ts';
+import { adoptionRejected, ownerTaken } from './ownership-errors.ts';
 
 export interface ChildClaimPorts {
   readonly spec: ControllerSpec;
   readonly client: Pick<KubeClient, 'listPage'>;
   readonly writer: Pick<ObjectWriter, 'jsonPatch'>;
   readonly informers: Pick<InformerRegistry, 'all'>;
+  readonly formerChildren: FormerChildren;
 }
 
 /** How an existing object became a child. */
@@ -40,7 +42,8 @@ export class ChildClaim {
 
   /** This reconcile, as `accessTo` needs it. */
   actor(claims?: Actor['claims']): Actor {
-    return { spec: this.#ports.spec, owner: this.#parent.owner, claims, goneOwners: this.#goneOwners };
+    const { spec, formerChildren } = this.#ports;
+    return { spec, owner: this.#parent.owner, claims, goneOwners: this.#goneOwners, formerChildren };
   }
 
   /**
@@ -55,7 +58,7 @@ export class ChildClaim {
     }
     const { holder, claim, write } = await this.#access(present, actor);
     if (holder !== undefined) throw ownerTaken(present, holder, write);
-    if (claim === undefined) throw adoptionRejected(present, owner);
+    if (claim === undefined) throw adoptionRejected({ kind, present, owner });
     if (claim === 'released') throw new OrphanedChild();
     if (claim === 'owned') return undefined;
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
@@ -113,21 +116,4 @@ export class ChildClaim {
       throw error;
     }
   }
-}
-
-function ownerTaken(present: KubeObject, holder: Holder, mayWrite: boolean): RuntimeError {
-  const shared = mayWrite ? 'apply it with { owned: false }' : 'let every owner apply it with { owned: false }';
-  return new RuntimeError(
-    'OWNER_TAKEN',
-    `${present.kind} ${keyTextOf(present)} belongs to ${holder.name}; give each owner a child of its own, or ${shared}`,
-  );
-}
-
-function adoptionRejected(present: KubeObject, owner: KubeObject): RuntimeError {
-  return new RuntimeError(
-    'ADOPTION_REJECTED',
-    `${present.kind} ${keyTextOf(present)} already exists and is not a child of ${owner.kind} ${keyTextOf(owner)}, and adoption is off; ` +
-      'use another name or delete the existing object, or apply it with { adoptExisting: true } to delete it with its new owner, ' +
-      'or with { owned: false } to set fields without owning it',
-  );
 }

@@ -7,6 +7,7 @@
  * | is a child                                | written            | written, and may be deleted     | all                        |
  * | is the reconciled object                  | written            | –                               | status, and those we set   |
  * | names our owner, or we made it            | written            | reclaimed, as after a restore   | all, once admitted         |
+ * | was seen as a child, and has no owner     | written            | reclaimed, as after a `replace` | all, once admitted         |
  * | has no owner                              | written            | adopted, or `ADOPTION_REJECTED` | all once admitted, otherwise those we set |
  * | has another owner                         | written            | `OWNER_TAKEN`                   | none                       |
  * | is our child of another reconciled object | `OWNER_TAKEN`      | `OWNER_TAKEN`                   | none                       |
@@ -18,6 +19,7 @@ import { applyEntry, type FieldSet } from '../../write/field-set.ts';
 import { replicasManager } from '../../write/kept-replicas.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { type Holder, holdersOf, isChildOf, isManagedBy, namesOwner } from './child-ownership.ts';
+import type { FormerChildren } from './former-children.ts';
 
 type Identity = Pick<ControllerSpec, 'kind' | 'fieldManager' | 'earlier'>;
 
@@ -30,6 +32,8 @@ export interface Actor {
   readonly claims?: 'own' | 'any' | undefined;
   /** UIDs of owners that are known to be gone. @default every owner exists */
   readonly goneOwners?: ReadonlySet<string>;
+  /** Only for an apply. @default none */
+  readonly formerChildren?: Pick<FormerChildren, 'has'>;
 }
 
 export interface Access {
@@ -75,17 +79,20 @@ export function accessTo(object: KubeObject, actor: Actor): Access {
   };
 }
 
-function claimOf(object: KubeObject, { spec, owner, claims }: Actor, holders: readonly Holder[]): Access['claim'] {
+function claimOf(object: KubeObject, actor: Actor, holders: readonly Holder[]): Access['claim'] {
+  const { spec, owner, claims } = actor;
   const { uid = '', deletionTimestamp } = owner.metadata;
   if (isOwnedBy(object, uid)) return 'owned';
   if (claims === undefined) return undefined;
   if (deletionTimestamp !== undefined && holders.length === 0 && isManagedBy(object, spec)) return 'released';
-  if (isOwn(object, { spec, owner })) return 'reclaimed';
+  if (isOwn(object, actor)) return 'reclaimed';
   return claims === 'any' ? 'adopted' : undefined;
 }
 
 /** Whether `object` is the owner's own, although it does not carry the owner's UID. */
-export function isOwn(object: KubeObject, { spec, owner }: Actor): boolean {
+export function isOwn(object: KubeObject, { spec, owner, formerChildren }: Actor): boolean {
+  // An orphan deletion also removes the owner from its children.
+  if (owner.metadata.deletionTimestamp === undefined && formerChildren?.has(object, owner) === true) return true;
   return namesOwner(object, owner) || holdsOwnerMark(applyEntry(object, spec)) || wasCreatedBy(object, spec);
 }
 

@@ -1,10 +1,10 @@
 /** `ctx.apply`: decides whether an object is a child, marks and admits it, and reports what the write has taken over. */
 import { hash } from 'node:crypto';
-import { RuntimeError } from '../../errors.ts';
+import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf, type ObjectKey, objectId } from '../../object/object-key.ts';
 import { refersToKind } from '../../object/owner-ref.ts';
-import { kindId, type ResourceKind } from '../../object/resource-kind.ts';
+import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import { derivedManager } from '../../write/field-set.ts';
 import type { ApplyOutcome, ApplyRequest, ApplyResult, FieldConflict } from '../../write/object-writer.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
@@ -15,7 +15,8 @@ import { isImmutable } from '../children/child-replacement.ts';
 import type { GroupChildren } from '../children/group-children.ts';
 import type { InventoryWriter } from '../children/inventory-writer.ts';
 import { accessTo, isOwn } from '../children/object-access.ts';
-import { declaresUse } from '../controller-spec.ts';
+import { adoptionConflict } from '../children/ownership-errors.ts';
+import { type ControllerSpec, declaresUse } from '../controller-spec.ts';
 import type { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
 import { includesKind } from '../kinds-in.ts';
 import type { AnyKind, ApplyOptions, HandlerContext } from './context.ts';
@@ -77,7 +78,7 @@ export class ObjectApplier {
   }
 
   async #applyChild(target: Target, options: ApplyOptions): Promise<KubeObject> {
-    const { spec, replacement } = this.#environment;
+    const { spec, replacement, formerChildren } = this.#environment;
     const { kind, inherited } = target;
     const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
     const group = includesKind(spec.ownedGroups, kind) ? this.#reconcile.groupChildren : undefined;
@@ -96,6 +97,7 @@ export class ObjectApplier {
     const admit = async (present: KubeObject | undefined): Promise<void> => {
       if (onImmutable !== 'fail') replacement.assertNotTerminating(present);
       if (present?.metadata.uid !== existing?.metadata.uid) takeover = undefined;
+      else if (existing !== undefined) formerChildren.note(existing); // the cache is behind
       existing = present;
       takeover = (await this.#reconcile.claim.admit(kind, present, actor)) ?? takeover;
       await inventory?.add(kind, key);
@@ -111,6 +113,8 @@ export class ObjectApplier {
       ({ object } = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead }));
     } catch (rejection) {
       if (rejection instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
+      if (takeover === 'adopted' && existing !== undefined && isRuntimeError(rejection, 'APPLY_CONFLICT'))
+        throw adoptionConflict(rejection, { kind, present: existing, owner: this.#object });
       if (onImmutable !== 'fail') {
         return replacement.replace(
           { kind, desired, present: existing, actor, onImmutable, rejection },
@@ -121,6 +125,7 @@ export class ObjectApplier {
       throw rejection;
     }
     if (onImmutable !== 'fail') replacement.created(object);
+    if (!isWatchedWhole(spec, kind)) formerChildren.note(object);
     if (takeover !== undefined) await this.#reportTakeover(object, takeover);
     this.#reconcile.advice.onChild(kind);
     const missed = this.#reconcile.advice.missedSelectors(kind, object);
@@ -147,6 +152,7 @@ export class ObjectApplier {
       supersedes: takesOver ? spec.earlier?.fieldManagers : undefined,
       ...(mayRead ? { admit: (present) => this.#reconcile.claim.admitUnowned(present) } : {}),
     });
+    this.#environment.formerChildren.forget(object);
     if (!isSelf && undoneBy === undefined) this.#noteShared(desired, outcome);
     return object;
   }
@@ -248,6 +254,11 @@ export class ObjectApplier {
     const summary = `${desired.kind} ${key}: ${action} ${fields}`;
     void this.#reconcile.ctx.warning('ApplyConflict', remedy === undefined ? summary : `${summary}; ${remedy}`);
   }
+}
+
+/** Whether a watch would show a child of this kind that loses its labels. */
+function isWatchedWhole({ owns }: ControllerSpec, kind: ResourceKind): boolean {
+  return owns.some((owned) => owned.labels === undefined && isSameKind(owned.kind, kind));
 }
 
 function conflictRemedy(conflicts: readonly FieldConflict[]): string | undefined {

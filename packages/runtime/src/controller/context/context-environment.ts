@@ -6,6 +6,7 @@ import type { Logger } from '../../logger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
 import type { Advice } from '../diagnostics/advice.ts';
 import type { ChildReplacement } from '../children/child-replacement.ts';
+import type { FormerChildren } from '../children/former-children.ts';
 import type { BoundedMap } from '../../bounded-map.ts';
 import type { StatuslessKinds } from '../children/statusless-kinds.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
@@ -27,6 +28,7 @@ export interface ContextEnvironment {
   readonly queue: Pick<WorkQueue, 'add'>;
   readonly kinds: KindRegistry;
   readonly replacement: ChildReplacement;
+  readonly formerChildren: FormerChildren;
   readonly recorder: EventRecorder;
   readonly metrics: ControllerMetrics;
   readonly clock: Clock;

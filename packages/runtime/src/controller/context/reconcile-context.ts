@@ -236,7 +236,10 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   async patch<T extends KubeObject>(object: T, given: object, { subresource }: PatchOptions = {}): Promise<T> {
     this.#advice.onWrite();
     const patch = capturePatch(object, given);
-    if ('ownerReferences' in Object(patch['metadata'])) await this.#beforeRelease(object);
+    if ('ownerReferences' in Object(patch['metadata'])) {
+      this.#environment.formerChildren.forget(object);
+      await this.#beforeRelease(object);
+    }
     // The handler may have edited its object.
     const originals = [this.#object, this.#results.get(object.metadata.uid)];
     const read = originals.find((known) => known && isSameVersion(known, object)) ?? object;

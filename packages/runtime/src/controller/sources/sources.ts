@@ -25,6 +25,7 @@ import type { Random } from '../../random.ts';
 import type { AttributedHandler, OwnWrites } from '../../write/own-writes.ts';
 import { CachedObjects, dataRemedy } from '../context/cached-objects.ts';
 import { ownerMark } from '../children/child-ownership.ts';
+import type { FormerChildren } from '../children/former-children.ts';
 import {
   type ControllerSpec,
   informerOfWatch,
@@ -44,6 +45,7 @@ export interface SourcesOptions {
   readonly informers: InformerRegistry;
   readonly ownWrites: OwnWrites;
   readonly queue: WorkQueue;
+  readonly formerChildren: FormerChildren;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -260,6 +262,7 @@ export class Sources {
     this.#subscribe(
       lease,
       (change, runOf) => {
+        if (runOf === undefined && owned.labels === undefined) this.#options.formerChildren.observe(change);
         if (this.#isCovered(change) || owned.where?.test(change) === false) return;
         const standby = isStandby() ? 'handled' : undefined; // most likely a write of the leader
         for (const key of this.#ownersOf(change)) {
