@@ -3,21 +3,16 @@
  * UID and the resourceVersion of the checked object as preconditions: an object that was replaced, orphaned or given to
  * another owner survives.
  */
-import { Namespace } from '@k8sop/builders/kinds';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { DeleteOptions, DeleteResult, KubeClient } from '../../client/kube-client.ts';
 import { isOvertaken, isStatusError } from '../../client/status-error.ts';
-import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { keyOf, type ObjectKey, objectId } from '../../object/object-key.ts';
+import { keyOf, type ObjectKey } from '../../object/object-key.ts';
 import { isOwnedBy } from '../../object/owner-ref.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
-import { fenceAnnotation } from '../../write/desired-match.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import type { ObjectExistence } from '../context/object-existence.ts';
 import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
-import { RequeueError } from '../loop/author-errors.ts';
-import { cachedChildren } from './child-ownership.ts';
 import { accessTo } from './object-access.ts';
 
 /** Attempts to delete a child that keeps changing. */
@@ -99,75 +94,6 @@ export async function deleteChild(
   await deleteIf(ports, { kind, seen }, isWanted, { ...write, ...options });
 }
 
-interface Pruning {
-  /** The children that live lists have found. Undefined if the call names no group. */
-  readonly listed: readonly { readonly kind: ResourceKind; readonly children: readonly KubeObject[] }[] | undefined;
-  readonly isApplied: (child: KubeObject) => boolean;
-  readonly onPruned: (child: KubeObject) => void;
-}
-
-/**
- * `ctx.prune`.
- * @throws RequeueError when the owner's spec has changed: an earlier leader may already have created children for the new spec.
- */
-export async function pruneChildren(
-  ports: ChildDeletionPorts,
-  { owner, existence, write }: Parent,
-  kinds: readonly ResourceKind[],
-  { listed, isApplied, onPruned }: Pruning,
-): Promise<void> {
-  const { spec, informers } = ports;
-  if (listed === undefined || kinds.length > 0) assertPrunable(spec, kinds);
-  const isWanted = (child: KubeObject): boolean =>
-    !isApplied(child) &&
-    child.metadata.deletionTimestamp === undefined &&
-    accessTo(child, { spec, owner }).prune &&
-    !isOfOtherShard(ports, child, write);
-  const unwanted = new Map<string, { readonly kind: ResourceKind; readonly seen: KubeObject }>();
-  for (const kind of kinds) {
-    const children = informers.all(kind).flatMap((informer) => cachedChildren(informer, owner));
-    for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
-  }
-  for (const { kind, children } of listed ?? []) {
-    for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
-  }
-  if (unwanted.size === 0) return;
-  if ((await existence.confirm()).metadata.generation !== owner.metadata.generation) {
-    const message = `${owner.kind} ${owner.metadata.name} changed during the reconcile; the next reconcile prunes its children`;
-    throw new RequeueError(message, { after: '1s' });
-  }
-  await forEachChild(unwanted.values(), async (child) => {
-    if ((await deleteIf(ports, child, isWanted, write)) !== 'absent') onPruned(child.seen);
-  });
-}
-
-/**
- * Every shard reconciles a cluster-scoped owner, and each may apply children in its own namespaces. Each shard has its
- * own leader election, so the fence annotation shows which of them wrote a child last.
- */
-function isOfOtherShard({ spec, informers }: ChildDeletionPorts, child: KubeObject, { fence }: WriteOptions): boolean {
-  const { namespace, annotations } = child.metadata;
-  if (spec.namespaceSelector === undefined || namespace === undefined || spec.kind.namespaced) return false;
-  const selected = informers.find(Namespace, { labelSelector: spec.namespaceSelector, metadataOnly: true });
-  const electionOf = (stamp = ''): string | undefined => stamp.split('.', 1)[0];
-  return (
-    selected?.get({ name: namespace }) === undefined &&
-    electionOf(annotations?.[fenceAnnotation]) !== electionOf(fence?.stamp)
-  );
-}
-
 export function isOwnedKind({ owns }: ControllerSpec, kind: ResourceKind): boolean {
   return owns.some((owned) => isSameKind(owned.kind, kind));
-}
-
-function assertPrunable(spec: ControllerSpec, kinds: readonly ResourceKind[]): void {
-  if (kinds.length === 0) {
-    throw new RuntimeError('OPTION_INVALID', 'ctx.prune() needs at least one kind, as in ctx.prune(Ingress, Job)');
-  }
-  const { kind } = kinds.find((one) => !isOwnedKind(spec, one)) ?? {};
-  if (kind === undefined) return;
-  throw new RuntimeError(
-    'CACHE_NOT_DECLARED',
-    `ctx.prune(${kind}) finds children in the cache; declare .owns({ kind: ${kind}, deletable: true })`,
-  );
 }

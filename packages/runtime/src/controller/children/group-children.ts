@@ -3,13 +3,12 @@
  * says where to look. An entry is stored before its first child, and goes only after a live list has shown none.
  */
 import { isStatusError } from '../../client/status-error.ts';
-import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { findControllerRef } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
-import { includesGroup, includesKind, type KindsIn } from '../kinds-in.ts';
+import { includesKind, type KindsIn } from '../kinds-in.ts';
 import type { Subscription } from '../sources/trigger-watch.ts';
 import { forEachChild, isOwnedKind, type Parent } from './child-deletion.ts';
 import {
@@ -73,6 +72,7 @@ export class GroupChildren {
 
   /** The candidates of `ctx.prune`. */
   async list(sets: readonly KindsIn[]): Promise<LiveChildren> {
+    if (sets.length === 0) return { entries: [], failure: undefined };
     const { resources } = await this.#inventory.read();
     const selected = resources.filter((listed) => includesKind(sets, listed));
     this.#watch(selected);
@@ -86,6 +86,7 @@ export class GroupChildren {
 
   /** Drops the entries without children, and records the versions that are served. */
   async update(entries: readonly LiveEntry[]): Promise<void> {
+    if (entries.length === 0) return;
     const updated = (listed: ListedChildren): ListedChildren => {
       const own = entries.filter(({ kind }) => resourceId(kind) === resourceId(listed));
       const unused = own.filter((entry) => this.#isUnused(entry)).map(({ key }) => key);
@@ -166,16 +167,6 @@ export class GroupChildren {
     const isChild = findControllerRef(object)?.uid === this.#parent.owner.metadata.uid;
     return isChild && includesKind(this.#ports.spec.ownedGroups, object);
   }
-}
-
-/** @throws RuntimeError `OPTION_INVALID` for a group that the controller does not own. */
-export function assertOwnedGroups({ ownedGroups }: Ports['spec'], sets: readonly KindsIn[]): void {
-  const other = sets.flatMap(({ groups }) => groups).find((group) => !includesGroup(ownedGroups, group));
-  if (other === undefined) return;
-  throw new RuntimeError(
-    'OPTION_INVALID',
-    `ctx.prune(): the operator does not own the group '${other}'; declare .owns({ kind: kindsIn('${other}'), deletable: true })`,
-  );
 }
 
 function entryId(kind: ResourceKind, key: string): string {

@@ -43,11 +43,17 @@ export class InventoryWriter {
   #owner: Promise<KubeObject>;
   /** `Kind key` of the children that this reconcile applies. */
   readonly #applied = new Set<string>();
+  #hasStored = false;
 
   constructor(ports: InventoryPorts, parent: Parent) {
     this.#ports = ports;
     this.#parent = parent;
     this.#owner = Promise.resolve(parent.owner);
+  }
+
+  /** Whether the owner has an inventory, or this reconcile has written one. */
+  get isUsed(): boolean {
+    return this.#hasStored || this.#hadInventory();
   }
 
   /** Lists a child outside the owner's namespace. Sends nothing if it is listed. */
@@ -56,8 +62,12 @@ export class InventoryWriter {
     return this.#update((inventory) => withChild(inventory, kind, key, this.#ports.spec));
   }
 
-  /** Before `.onDelete()` removes a child's owner reference: that must not count as evidence of an orphan deletion. */
-  release(child: KubeObject): Promise<void> {
+  /**
+   * Before the handler removes a child's owner reference, which must not count as evidence of an orphan deletion. `settle` replaces such a
+   * witness, but not while the owner is being deleted. Undefined if there is nothing to do.
+   */
+  beforeRelease(child: KubeObject): Promise<void> | undefined {
+    if (this.#parent.owner.metadata.deletionTimestamp === undefined || !this.#hadInventory()) return undefined;
     return this.#update(({ witness, ...entries }, owner) => {
       const { namespace, name } = child.metadata;
       const isWitness =
@@ -67,7 +77,7 @@ export class InventoryWriter {
   }
 
   /** After the handler: drops the children that are gone, and replaces a witness that is no longer a child. `uncached`: further witnesses. */
-  settle(uncached: readonly Witness[] = []): Promise<void> {
+  settle(uncached: readonly Witness[]): Promise<void> {
     return this.#update((inventory, owner) => {
       if (owner.metadata.deletionTimestamp !== undefined) return inventory; // finalization needs it unchanged
       const children = inventory.children.map((listed) => ({
@@ -88,10 +98,15 @@ export class InventoryWriter {
 
   /** Sends nothing if nothing changes. @throws if the owner cannot be changed. */
   async store(change: InventoryChange): Promise<void> {
+    this.#hasStored = true;
     const before = this.#owner;
     const written = before.then((owner) => this.#write(owner, change));
     this.#owner = written.catch(() => before);
     await written;
+  }
+
+  #hadInventory(): boolean {
+    return this.#parent.owner.metadata.annotations?.[inventoryAnnotation(this.#ports.spec)] !== undefined;
   }
 
   #isGone(kind: ResourceKind, keyText: string): boolean {

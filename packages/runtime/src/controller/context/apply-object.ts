@@ -6,7 +6,7 @@ import { keyOf, keyTextOf, type ObjectKey, objectId } from '../../object/object-
 import { refersToKind } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import { derivedManager } from '../../write/field-set.ts';
-import type { ApplyOutcome, ApplyRequest, ApplyResult, FieldConflict } from '../../write/object-writer.ts';
+import type { ApplyOutcome, ApplyRequest, ApplyResult } from '../../write/object-writer.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
 import { type ChildClaim, OrphanedChild, type Takeover } from '../children/child-claim.ts';
 import { isOwnedKind, type Parent } from '../children/child-deletion.ts';
@@ -17,6 +17,7 @@ import type { InventoryWriter } from '../children/inventory-writer.ts';
 import { accessTo, isOwn } from '../children/object-access.ts';
 import { adoptionConflict } from '../children/ownership-errors.ts';
 import { type ControllerSpec, declaresUse } from '../controller-spec.ts';
+import { reportConflicts } from '../diagnostics/conflict-report.ts';
 import type { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
 import { includesKind } from '../kinds-in.ts';
 import type { AnyKind, ApplyOptions, HandlerContext } from './context.ts';
@@ -24,17 +25,21 @@ import type { ContextEnvironment } from './context-environment.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
 
 /** The reconcile that applies. */
-interface Reconcile extends Parent, Pick<ReconcileFacts, 'active'> {
+export interface Reconcile extends Parent, Pick<ReconcileFacts, 'active'> {
   readonly ctx: Pick<HandlerContext<AnyKind>, 'log' | 'event' | 'warning'>;
-  readonly claim: ChildClaim;
   readonly advice: ReconcileAdvice;
-  /** Undefined unless the controller owns groups. */
-  readonly groupChildren: GroupChildren | undefined;
-  inventory(): InventoryWriter;
-  beforeRelease(child: KubeObject): Promise<void> | undefined;
 }
 
-interface Target extends Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>> {
+/** What the reconcile knows and records about its children. */
+interface Children {
+  readonly claim: ChildClaim;
+  readonly inventory: InventoryWriter;
+  readonly groups: GroupChildren;
+}
+
+export type Target = Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>>;
+
+interface InheritedTarget extends Target {
   /** The existing object, if a field manager in `.adoptFrom()` has written it. */
   readonly inherited: KubeObject | undefined;
 }
@@ -44,17 +49,19 @@ type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead' | 's
 export class ObjectApplier {
   readonly #environment: ContextEnvironment;
   readonly #reconcile: Reconcile;
+  readonly #children: Children;
   readonly #object: KubeObject;
 
-  constructor(environment: ContextEnvironment, reconcile: Reconcile) {
+  constructor(environment: ContextEnvironment, reconcile: Reconcile, children: Children) {
     this.#environment = environment;
     this.#reconcile = reconcile;
+    this.#children = children;
     this.#object = reconcile.owner;
   }
 
-  async apply(given: Omit<Target, 'inherited'>, options: ApplyOptions): Promise<KubeObject> {
+  async apply(given: Target, options: ApplyOptions): Promise<KubeObject> {
     const adopts = (this.#environment.spec.earlier?.fieldManagers ?? []).length > 0;
-    const release = options.owned === false ? this.#reconcile.beforeRelease(given.desired) : undefined;
+    const release = options.owned === false ? this.#children.inventory.beforeRelease(given.desired) : undefined;
     const waits = adopts || release !== undefined;
     const desired = waits ? structuredClone(given.desired) : given.desired; // the caller may mutate it meanwhile
     if (release !== undefined) await release;
@@ -77,21 +84,21 @@ export class ObjectApplier {
     );
   }
 
-  async #applyChild(target: Target, options: ApplyOptions): Promise<KubeObject> {
+  async #applyChild(target: InheritedTarget, options: ApplyOptions): Promise<KubeObject> {
     const { spec, replacement, formerChildren } = this.#environment;
     const { kind, inherited } = target;
     const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
-    const group = includesKind(spec.ownedGroups, kind) ? this.#reconcile.groupChildren : undefined;
+    const group = includesKind(spec.ownedGroups, kind) ? this.#children.groups : undefined;
     const owned = withOwner(target.desired, this.#object, spec);
     const marked = group === undefined ? owned : withPartOf(owned, this.#object);
     const desired = onImmutable === 'fail' ? marked : replacement.scaled(marked);
     const { namespace } = desired.metadata;
     const isElsewhere = !canReference(this.#object, namespace);
-    const inventory = group ?? (isElsewhere ? this.#reconcile.inventory() : undefined);
+    const inventory = group ?? (isElsewhere ? this.#children.inventory : undefined);
     const mustRead = !adoptExisting || group !== undefined; // only a read leads to `admit`, which stores the entry
     group?.beforeApply(kind);
     const key = keyOf(desired);
-    const actor = this.#reconcile.claim.actor(adoptExisting ? 'any' : 'own');
+    const actor = this.#children.claim.actor(adoptExisting ? 'any' : 'own');
     let existing: KubeObject | undefined;
     let takeover: Takeover | undefined;
     const admit = async (present: KubeObject | undefined): Promise<void> => {
@@ -99,7 +106,7 @@ export class ObjectApplier {
       if (present?.metadata.uid !== existing?.metadata.uid) takeover = undefined;
       else if (existing !== undefined) formerChildren.note(existing); // the cache is behind
       existing = present;
-      takeover = (await this.#reconcile.claim.admit(kind, present, actor)) ?? takeover;
+      takeover = (await this.#children.claim.admit(kind, present, actor)) ?? takeover;
       await inventory?.add(kind, key);
     };
     const forces = { isOwn: (present: KubeObject): boolean => isOwn(present, actor) };
@@ -137,20 +144,20 @@ export class ObjectApplier {
   }
 
   /** An apply to the reconciled object carries its UID, so that it neither recreates the object nor changes a successor. */
-  async #applyUnowned(target: Target, options: ApplyOptions, checks: Checks = {}): Promise<KubeObject> {
+  async #applyUnowned(target: InheritedTarget, options: ApplyOptions, checks: Checks = {}): Promise<KubeObject> {
     const { spec } = this.#environment;
     const { kind, desired, inherited } = target;
     const { uid = '' } = this.#object.metadata;
     const isSelf = refersToKind(kind, this.#object) && keyTextOf(desired) === keyTextOf(this.#object);
     const pinned = isSelf ? { ...desired, metadata: { uid, ...desired.metadata } } : desired;
-    const takesOver = inherited !== undefined && accessTo(inherited, this.#reconcile.claim.actor()).takeOver !== 'none';
+    const takesOver = inherited !== undefined && accessTo(inherited, this.#children.claim.actor()).takeOver !== 'none';
     // The check reads the object where no cache has it. That needs a permission, and spares a no-op apply.
     const isOwned = isOwnedKind(spec, kind) || includesKind(spec.ownedGroups, kind);
     const mayRead = isOwned || (!isSelf && declaresUse(spec, kind, 'get'));
     const { object, outcome, undoneBy } = await this.#send({ ...target, desired: pinned }, options, {
       ...checks,
       supersedes: takesOver ? spec.earlier?.fieldManagers : undefined,
-      ...(mayRead ? { admit: (present) => this.#reconcile.claim.admitUnowned(present) } : {}),
+      ...(mayRead ? { admit: (present) => this.#children.claim.admitUnowned(present) } : {}),
     });
     this.#environment.formerChildren.forget(object);
     if (!isSelf && undoneBy === undefined) this.#noteShared(desired, outcome);
@@ -183,7 +190,7 @@ export class ObjectApplier {
       isFresh,
       fieldManager: spec.fieldManager,
       onConflict,
-      onConflicts: (conflicts, action) => this.reportConflicts(desired, conflicts, action),
+      onConflicts: (conflicts, action) => reportConflicts(this.#reconcile, desired, conflicts, action),
       ownerUid: this.#object.metadata.uid ?? '',
       ...checks,
       supersedes: [...own, ...(checks.supersedes ?? [])],
@@ -225,47 +232,9 @@ export class ObjectApplier {
         : informer.get(key);
     return present !== undefined && hasEarlierManager(present, spec) ? present : undefined;
   }
-
-  reportConflicts(
-    desired: KubeObject,
-    conflicts: readonly FieldConflict[],
-    action: 'taken' | 'failed' | 'yielded',
-  ): void {
-    const fields = conflicts.map(({ field, manager }) => `${field} (${manager || 'another manager'})`).join(', ');
-    const key = keyTextOf(desired);
-    // Also a fight in which our values keep changing, such as the timestamps of conditions.
-    if (action === 'taken')
-      this.#reconcile.active.noteRestored({
-        kind: desired.kind,
-        object: key,
-        manager: conflicts[0]?.manager || 'unknown',
-      });
-    const remedy = conflictRemedy(conflicts);
-    const more = remedy === undefined ? {} : { remedy };
-    // A reconcile that fails because of it logs the error itself.
-    const level = action === 'failed' ? 'debug' : 'warn';
-    this.#reconcile.ctx.log[level]('apply conflicts with other field managers', {
-      kind: desired.kind,
-      object: key,
-      action,
-      conflicts,
-      ...more,
-    });
-    const summary = `${desired.kind} ${key}: ${action} ${fields}`;
-    void this.#reconcile.ctx.warning('ApplyConflict', remedy === undefined ? summary : `${summary}; ${remedy}`);
-  }
 }
 
 /** Whether a watch would show a child of this kind that loses its labels. */
 function isWatchedWhole({ owns }: ControllerSpec, kind: ResourceKind): boolean {
   return owns.some((owned) => owned.labels === undefined && isSameKind(owned.kind, kind));
-}
-
-function conflictRemedy(conflicts: readonly FieldConflict[]): string | undefined {
-  if (conflicts.some(({ field }) => field === '.spec.replicas')) {
-    return "if an autoscaler sets it, leave .replicas() out or apply with { onConflict: 'yield' }";
-  }
-  const owner = conflicts.find(({ field }) => field.startsWith('.metadata.ownerReferences['))?.manager;
-  if (owner === undefined || owner === '') return undefined;
-  return `if this operator was called ${owner} before, .adoptFrom({ fieldManagers: ['${owner}'] }) removes what it set and we omit`;
 }

@@ -8,11 +8,13 @@ import { RuntimeError } from '../../errors.ts';
 import { groupOf, isSameKind, type KindName, type ResourceKind } from '../../object/resource-kind.ts';
 import { type ControllerSpec, declaredKinds, declaresGroups } from '../controller-spec.ts';
 import { includesKind } from '../kinds-in.ts';
+import type { KindRegistry } from './kind-registry.ts';
 import { assertKindName } from './user-references.ts';
 
 interface KindResolverPorts {
   readonly spec: ControllerSpec;
   readonly client: Pick<KubeClient, 'servedKinds'>;
+  readonly kinds: KindRegistry;
 }
 
 export class KindResolver {
@@ -26,17 +28,25 @@ export class KindResolver {
     this.#signal = signal;
   }
 
+  /** The kind of an object; undefined if it needs `resolve`. @throws RuntimeError `KIND_UNKNOWN` */
+  known(object: KindName): ResourceKind | undefined {
+    return declaresGroups(this.#ports.spec) ? this.#withoutDiscovery(object) : this.#ports.kinds.resolve(object);
+  }
+
   /** @throws RuntimeError `OPTION_INVALID`, `KIND_UNKNOWN`; the error of a failed discovery, which never means "absent". */
   async resolve(reference: unknown): Promise<ResourceKind> {
     assertKindName(reference);
+    const { apiVersion, kind } = reference;
+    return this.#withoutDiscovery(reference) ?? (await this.#discover({ apiVersion, kind }));
+  }
+
+  #withoutDiscovery(reference: KindName): ResourceKind | undefined {
     const { spec } = this.#ports;
     const { apiVersion, kind } = reference;
     const declared = declaredKinds(spec).find((one) => isSameKind(one, reference));
     if (declared !== undefined) return declared;
     const builtIn = kindOf(apiVersion, kind) as ResourceKind | undefined;
-    if (includesKind(spec.ownedGroups, reference) || includesKind(spec.usedGroups, reference)) {
-      return builtIn ?? (await this.#discover({ apiVersion, kind }));
-    }
+    if (includesKind(spec.ownedGroups, reference) || includesKind(spec.usedGroups, reference)) return builtIn;
     if (builtIn !== undefined && !declaresGroups(spec)) return builtIn;
     throw new RuntimeError(
       'KIND_UNKNOWN',

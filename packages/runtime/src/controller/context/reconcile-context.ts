@@ -9,7 +9,6 @@ import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
-import { assertAwaited } from '../../object/assert-awaited.ts';
 import type { ConditionInput } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
@@ -18,10 +17,9 @@ import { kindId, type KindName, type ResourceKind } from '../../object/resource-
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
 import { Action } from '../loop/action.ts';
-import { ChildClaim } from '../children/child-claim.ts';
-import { deleteChild, isOwnedKind, type Parent, pruneChildren } from '../children/child-deletion.ts';
+import { deleteChild, isOwnedKind } from '../children/child-deletion.ts';
 import { accessTo } from '../children/object-access.ts';
-import { AppliedManifests } from './applied-manifests.ts';
+import { ReconcileChildren } from '../children/reconcile-children.ts';
 import type {
   AnyKind,
   ApplyOptions,
@@ -35,25 +33,19 @@ import type {
   ReadonlyObject,
   UntypedObject,
 } from './context.ts';
-import { type ControllerSpec, declaresGroups, isOptionalKind } from '../controller-spec.ts';
+import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
 import { orphansChildren } from '../finalizers/orphan-deletion.ts';
-import { inventoryAnnotation } from '../children/inventory.ts';
-import { InventoryWriter } from '../children/inventory-writer.ts';
+import { reportConflicts } from '../diagnostics/conflict-report.ts';
 import { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
 import type { ContextEnvironment } from './context-environment.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
 import { ObjectExistence } from './object-existence.ts';
-import { ObjectApplier } from './apply-object.ts';
+import type { Reconcile } from './apply-object.ts';
 import { capturePatch, patchObject } from './patch-object.ts';
-import { withoutStringData } from './string-data.ts';
 import { StatusWriter } from '../status/status-writer.ts';
 import { explainBlocker } from '../children/blocking-child.ts';
-import { assertOwnedGroups, GroupChildren } from '../children/group-children.ts';
-import type { LiveEntry } from '../children/live-children.ts';
-import { isKindsIn, type KindsIn } from '../kinds-in.ts';
+import type { KindsIn } from '../kinds-in.ts';
 import type { Subscription } from '../sources/trigger-watch.ts';
-import { KindResolver } from './kind-resolver.ts';
-import { assertKey, captureManifest } from './user-references.ts';
 import { assertWatchedNamespace } from './watched-namespace.ts';
 
 /** Delay when the time has passed. Not 0: a handler that returns the same time again would hot-loop. */
@@ -71,22 +63,13 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   readonly #object: KubeObject;
   readonly #write: WriteOptions;
   readonly #active: ReconcileFacts['active'];
-  readonly #claim: ChildClaim;
-  readonly #applier: ObjectApplier;
   readonly #advice: ReconcileAdvice;
-  readonly #parent: Parent;
-  readonly #applied: AppliedManifests = new AppliedManifests();
-  /** The error of a manifest or reference that could not be resolved: prune cannot know which child to keep for it. */
-  #unreadable: { readonly error: unknown } | undefined;
-  #inventory: InventoryWriter | undefined;
+  readonly #reconcile: Reconcile;
+  readonly #children: ReconcileChildren;
   /** By UID, the result of the last apply or patch. The handler has a copy, which it may edit. */
   readonly #results = new Map<string | undefined, KubeObject>();
-  /** Undefined unless the controller owns groups. */
-  readonly #groupChildren: GroupChildren | undefined;
-  /** The applies so far, if they may wait for discovery. Never rejects. */
-  #applies: Promise<unknown> | undefined;
-  #resolver: KindResolver | undefined;
-  #subscriptions: Subscription[] | undefined;
+  /** The watches that this reconcile needs. */
+  readonly #subscriptions: Subscription[] = [];
   #log: Logger | undefined;
   #status: StatusWriter<KubeObject> | undefined;
 
@@ -103,21 +86,16 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     this.reconcileId = facts.reconcileId;
     this.#write = writeOptions(environment.spec, facts);
     const existence = new ObjectExistence(environment, environment.spec.kind, facts);
-    this.#parent = { owner: facts.object, existence, write: this.#write };
     this.#advice = new ReconcileAdvice(environment, facts);
-    this.#claim = new ChildClaim(environment, this.#parent);
-    this.#groupChildren =
-      environment.spec.ownedGroups && new GroupChildren(environment, this.#parent, this.#inventoryWriter());
-    this.#applier = new ObjectApplier(environment, {
-      ...this.#parent,
+    this.#reconcile = {
+      owner: facts.object,
+      existence,
+      write: this.#write,
       ctx: this,
       active: facts.active,
-      claim: this.#claim,
       advice: this.#advice,
-      groupChildren: this.#groupChildren,
-      inventory: () => this.#inventoryWriter(),
-      beforeRelease: (child) => this.#beforeRelease(child),
-    });
+    };
+    this.#children = new ReconcileChildren(environment, this.#reconcile);
   }
 
   /** Typed `string` for the common case; the facade's `Context<K>` says `undefined` for cluster-scoped kinds. */
@@ -175,57 +153,15 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     return { type: 'requeue', afterMs: leftMs, exact: true, atMs: Number(time) };
   }
 
-  async kindOf(reference: KindName): Promise<ResourceKind<UntypedObject>> {
-    try {
-      return await this.#resolve(reference);
-    } catch (error) {
-      this.#unreadable = { error };
-      throw error;
-    }
+  kindOf(reference: KindName): Promise<ResourceKind<UntypedObject>> {
+    return this.#children.kindOf(reference);
   }
 
-  #resolve(reference: KindName): Promise<ResourceKind> {
-    this.#resolver ??= new KindResolver(this.#environment, this.signal);
-    return this.#resolver.resolve(reference);
-  }
-
-  apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<Stored<T>> {
-    return declaresGroups(this.#environment.spec)
-      ? this.#applyAnyKind(manifest, options)
-      : this.#apply(manifest, options);
-  }
-
-  /** `async` creates a new promise: if nobody awaits it, its rejection is unhandled and so is logged. */
-  async #applyAnyKind<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions): Promise<Stored<T>> {
-    const applying = this.#discover(manifest).then(({ kind, captured }) => this.#apply(captured as T, options, kind));
-    this.#applies = Promise.allSettled([this.#applies, applying]);
-    return await applying;
-  }
-
-  async #discover(manifest: unknown): Promise<{ readonly kind: ResourceKind; readonly captured: KubeObject }> {
-    try {
-      const captured = captureManifest(manifest);
-      return { kind: await this.#resolve(captured), captured };
-    } catch (error) {
-      this.#unreadable = { error };
-      throw error;
-    }
-  }
-
-  async #apply<T extends KubeObject>(
-    manifest: Manifestable<T>,
-    options: ApplyOptions,
-    discovered?: ResourceKind,
-  ): Promise<Stored<T>> {
+  async apply<T extends KubeObject>(manifest: Manifestable<T>, options: ApplyOptions = {}): Promise<Stored<T>> {
     this.#advice.onWrite();
-    const { kind, placed } = this.#read(manifest, discovered);
-    this.#advice.onApply(kind, this.#applied.add(placed));
-    const isFresh = isBuilder(manifest) && Object.isFrozen(manifest); // our builders are frozen, and return a new object from each call
-    const result = this.#copyOfResult(
-      await this.#applier.apply({ kind: kind as ResourceKind, desired: placed, isFresh }, options),
-    );
-    this.#groupChildren?.afterWrite(kind as ResourceKind, result);
-    await this.#environment.statusless.mark(kind as ResourceKind, result, this.signal);
+    const { kind, object } = await this.#children.apply(manifest, options);
+    const result = this.#copyOfResult(object);
+    await this.#environment.statusless.mark(kind, result, this.signal);
     return result as Stored<T>;
   }
 
@@ -236,18 +172,13 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   async patch<T extends KubeObject>(object: T, given: object, { subresource }: PatchOptions = {}): Promise<T> {
     this.#advice.onWrite();
     const patch = capturePatch(object, given);
-    if ('ownerReferences' in Object(patch['metadata'])) {
-      this.#environment.formerChildren.forget(object);
-      await this.#beforeRelease(object);
-    }
     // The handler may have edited its object.
     const originals = [this.#object, this.#results.get(object.metadata.uid)];
     const read = originals.find((known) => known && isSameVersion(known, object)) ?? object;
     const write = { ...this.#write, ...(subresource && { subresource }) };
-    const { spec, kinds } = this.#environment;
-    const kind = declaresGroups(spec) ? await this.#resolve(read) : kinds.resolve(read);
-    const patched = await patchObject(this.#environment, kind, read, patch, write);
-    this.#groupChildren?.afterWrite(kind, patched);
+    const patched = await this.#children.patch(read, patch, (kind) =>
+      patchObject(this.#environment, kind, read, patch, write),
+    );
     this.#advice.onPatched(patched, patch, subresource);
     return this.#copyOfResult(patched) as T;
   }
@@ -262,7 +193,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     this.#advice.onWrite();
     const { namespace, ...rest } = options;
     try {
-      await this.#delete(kind, this.#key(kind, name, namespace), rest);
+      await this.#delete(kind, this.#children.keyOf(kind, name, namespace), rest);
     } catch (error) {
       const isNotServed = isStatusError(error, 404) && !isObjectMissing(error);
       if (!isNotServed || !isOptionalKind(this.#environment.spec, kind)) throw error;
@@ -272,7 +203,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
   async #delete(kind: AnyKind, key: ObjectKey, { owned, ...rest }: Omit<DeleteOptions, 'namespace'>): Promise<void> {
     const { writer, informers } = this.#environment;
     if (owned === true) {
-      if (!orphansChildren(this.#object)) await deleteChild(this.#environment, this.#parent, { kind, key }, rest);
+      if (!orphansChildren(this.#object)) await deleteChild(this.#environment, this.#reconcile, { kind, key }, rest);
       return;
     }
     if (this.#isSelf(kind, key)) {
@@ -288,29 +219,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
 
   async prune(...kinds: readonly (AnyKind | KindsIn)[]): Promise<void> {
     this.#advice.onWrite();
-    if (this.#applies !== undefined) await this.#applies;
-    if (this.#unreadable !== undefined) throw this.#unreadable.error;
-    if (orphansChildren(this.#object)) return;
-    await (kinds.some(isKindsIn) ? this.#pruneGroups(kinds) : this.#prune(kinds as readonly AnyKind[]));
-  }
-
-  async #pruneGroups(kinds: readonly (AnyKind | KindsIn)[]): Promise<void> {
-    const sets = kinds.filter(isKindsIn);
-    const named = kinds.filter((kind): kind is AnyKind => !isKindsIn(kind));
-    assertOwnedGroups(this.#environment.spec, sets);
-    const groupChildren = this.#groupChildren as GroupChildren;
-    const { entries, failure } = await groupChildren.list(sets);
-    await this.#prune(named, entries);
-    await groupChildren.update(entries);
-    if (failure !== undefined) throw failure;
-  }
-
-  #prune(kinds: readonly AnyKind[], listed?: readonly LiveEntry[]): Promise<void> {
-    return pruneChildren(this.#environment, this.#parent, kinds, {
-      listed,
-      isApplied: (child) => this.#applied.has(child),
-      onPruned: (child) => this.log.info('pruned a child', { kind: child.kind, object: keyTextOf(child) }),
-    });
+    await this.#children.prune(kinds);
   }
 
   async get<T extends KubeObject>(
@@ -318,7 +227,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     name: string,
     options: GetOptions = {},
   ): Promise<Stored<T> | undefined> {
-    const key = this.#key(kind, name, options.namespace);
+    const key = this.#children.keyOf(kind, name, options.namespace);
     if (options.watch === true) await this.#watch(kind, key);
     const { reader } = this.#environment;
     return reader.get(kind as ResourceKind<Stored<T>>, key, { ...options, signal: this.signal });
@@ -328,7 +237,6 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     await assertWatchedNamespace(this.#environment, kind, key, this.signal);
     const subscription = { kind, reason: 'watched', target: formatKey(key) } as const;
     this.#environment.triggerWatches.subscribe(keyTextOf(this.#object), subscription);
-    this.#subscriptions ??= [];
     this.#subscriptions.push(subscription);
   }
 
@@ -373,39 +281,16 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     this.#status?.assertWritten();
   }
 
-  /** The handler has returned or thrown. Undefined when the object has no inventory to update. */
-  settleInventory(): Promise<void> | undefined {
-    const hasInventory =
-      this.#inventory !== undefined ||
-      this.#object.metadata.annotations?.[inventoryAnnotation(this.#environment.spec)] !== undefined;
-    if (!hasInventory || this.signal.aborted) return undefined;
-    return this.#groupChildren === undefined
-      ? this.#inventoryWriter().settle()
-      : this.#settleGroups(this.#groupChildren);
-  }
-
-  async #settleGroups(groupChildren: GroupChildren): Promise<void> {
-    const ofChildren = await groupChildren.settle();
-    this.#subscriptions = [...(this.#subscriptions ?? []), ...ofChildren];
+  /** The handler has returned or thrown. */
+  async settleChildren(): Promise<void> {
+    this.#subscriptions.push(...(await this.#children.settle()));
   }
 
   /** The handler has succeeded, so the object needs only the watches of this reconcile. */
   endOtherSubscriptions(): void {
     const { triggerWatches } = this.#environment;
     if (triggerWatches.isEmpty || this.signal.aborted) return;
-    triggerWatches.retain(keyTextOf(this.#object), this.#subscriptions ?? []);
-  }
-
-  /** `settleInventory` replaces a released witness, but not while the object is being deleted. */
-  #beforeRelease(child: KubeObject): Promise<void> | undefined {
-    const { deletionTimestamp, annotations } = this.#object.metadata;
-    const hasInventory = annotations?.[inventoryAnnotation(this.#environment.spec)] !== undefined;
-    return deletionTimestamp !== undefined && hasInventory ? this.#inventoryWriter().release(child) : undefined;
-  }
-
-  #inventoryWriter(): InventoryWriter {
-    this.#inventory ??= new InventoryWriter(this.#environment, this.#parent);
-    return this.#inventory;
+    triggerWatches.retain(keyTextOf(this.#object), this.#subscriptions);
   }
 
   #record(type: 'Normal' | 'Warning', reason: string, message: string): Promise<void> {
@@ -425,7 +310,7 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
       exists: () => this.#exists(),
       fieldManager: spec.fieldManager,
       write: this.#write,
-      onTaken: (conflicts) => this.#applier.reportConflicts(this.#object, conflicts, 'taken'),
+      onTaken: (conflicts) => reportConflicts(this.#reconcile, this.#object, conflicts, 'taken'),
       explain: (condition) =>
         explainBlocker(this.#environment, { object: this.#object, active: this.#active }, condition),
     });
@@ -438,62 +323,16 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     return live !== undefined && live.metadata.uid === this.#object.metadata.uid;
   }
 
-  #key(kind: ResourceKind, name: string, namespace: string | undefined): ObjectKey {
-    if (declaresGroups(this.#environment.spec)) this.#assertKey(kind, name, namespace);
-    if (!kind.namespaced) return { name };
-    const chosen = namespace ?? this.#object.metadata.namespace;
-    if (chosen !== undefined) return { namespace: chosen, name };
-    throw new RuntimeError(
-      'OPTION_INVALID',
-      `${kind.kind} ${name} needs a namespace: ${this.#environment.spec.kind.kind} is cluster-scoped, so none is implied`,
-    );
-  }
-
-  #assertKey(kind: ResourceKind, name: string, namespace: string | undefined): void {
-    try {
-      assertKey(kind, name, namespace ?? undefined);
-    } catch (error) {
-      this.#unreadable = { error };
-      throw error;
-    }
-  }
-
-  #read<T extends KubeObject>(
-    manifest: Manifestable<T>,
-    discovered: ResourceKind | undefined,
-  ): { readonly kind: ResourceKind<T>; readonly placed: T } {
-    try {
-      assertAwaited(manifest, 'ctx.apply(): the manifest');
-      const given = toObject(manifest);
-      const object = withoutStringData(given, given, undefined);
-      const kind = (discovered ?? this.#environment.kinds.resolve(object)) as ResourceKind<T>;
-      return { kind, placed: this.#placed(object, kind) };
-    } catch (error) {
-      this.#unreadable = { error };
-      throw error;
-    }
-  }
-
   /** The plain form of `delete` has deleted `object`. */
   #warnUnlessChild(kind: ResourceKind, object: KubeObject): void {
     const { spec, advice } = this.#environment;
-    if (!isOwnedKind(spec, kind) || accessTo(object, this.#claim.actor()).delete) return;
+    if (!isOwnedKind(spec, kind) || accessTo(object, { spec, owner: this.#object }).delete) return;
     if (!advice.begins(`deleted other ${kindId(kind)}`)) return;
     this.log.warn('ctx.delete deleted an object that is not a child of the reconciled object', {
       kind: kind.kind,
       object: keyTextOf(object),
       remedy: 'pass { owned: true } to delete only children, or { owned: false } if this is intended',
     });
-  }
-
-  #placed<T extends KubeObject>(stated: T, kind: ResourceKind<T>): T {
-    const { name, namespace } = stated.metadata;
-    if (name === undefined || name === '') {
-      throw new RuntimeError('OPTION_INVALID', `metadata.name of ${kind.kind} is missing; apply needs a fixed name`);
-    }
-    const key = this.#key(kind, name, namespace);
-    if (key.namespace === namespace) return stated;
-    return { ...stated, metadata: { ...stated.metadata, namespace: key.namespace } };
   }
 }
 
@@ -509,10 +348,10 @@ export async function callHandler(
     action = await handler(context);
     context.end();
   } catch (error) {
-    await context.settleInventory()?.catch(() => undefined); // the handler's error is the one to report
+    await context.settleChildren().catch(() => undefined); // the handler's error is the one to report
     throw error;
   }
-  await context.settleInventory();
+  await context.settleChildren();
   context.endOtherSubscriptions();
   return action;
 }
@@ -536,12 +375,4 @@ export function writeOptions(
 
 function isSameVersion({ metadata: a }: KubeObject, { metadata: b }: KubeObject): boolean {
   return a.uid === b.uid && a.resourceVersion === b.resourceVersion;
-}
-
-function toObject<T extends KubeObject>(manifest: Manifestable<T>): T {
-  return isBuilder(manifest) ? manifest.toJSON() : (manifest as T);
-}
-
-function isBuilder<T extends KubeObject>(manifest: Manifestable<T>): manifest is Exclude<Manifestable<T>, T> {
-  return 'toJSON' in manifest && typeof manifest.toJSON === 'function';
 }

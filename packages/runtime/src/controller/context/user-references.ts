@@ -25,14 +25,11 @@ export function assertKey({ kind }: KindName, name: unknown, namespace: unknown)
   throw invalid(`namespace of ${kind} ${name}`, namespace, 'shop');
 }
 
-/** A copy, because the caller may mutate the manifest during discovery. @throws RuntimeError `OPTION_INVALID` */
-export function captureManifest(manifest: unknown): KubeObject {
-  assertAwaited(manifest, 'ctx.apply(): the manifest');
-  const copy: unknown = JSON.parse(JSON.stringify(manifest ?? null));
-  assertKindName(copy);
-  const { metadata } = copy as Partial<KubeObject>;
-  assertKey(copy, metadata?.name, metadata?.namespace ?? undefined);
-  return copy as KubeObject;
+/** @throws RuntimeError `OPTION_INVALID` */
+export function assertManifest(manifest: unknown): void {
+  assertKindName(manifest);
+  const { metadata } = manifest as Partial<KubeObject>;
+  assertKey(manifest, metadata?.name, metadata?.namespace ?? undefined);
 }
 
 function invalid(field: string, value: unknown, example: string): RuntimeError {

@@ -1,0 +1,95 @@
+/** `ctx.prune`: deletes the children that a reconcile has not applied. */
+import { Namespace } from '@k8sop/builders/kinds';
+import { RuntimeError } from '../../errors.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { objectId } from '../../object/object-key.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import { fenceAnnotation } from '../../write/desired-match.ts';
+import type { WriteOptions } from '../../write/object-writer.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import { includesGroup, isKindsIn, type KindsIn } from '../kinds-in.ts';
+import { RequeueError } from '../loop/author-errors.ts';
+import { type ChildDeletionPorts, deleteIf, forEachChild, isOwnedKind, type Parent } from './child-deletion.ts';
+import { cachedChildren } from './child-ownership.ts';
+import { accessTo } from './object-access.ts';
+
+interface Pruning {
+  /** The kinds whose children are in a cache. */
+  readonly named: readonly ResourceKind[];
+  /** The children in groups. */
+  readonly listed: readonly { readonly kind: ResourceKind; readonly children: readonly KubeObject[] }[];
+  readonly isApplied: (child: KubeObject) => boolean;
+  readonly onPruned: (child: KubeObject) => void;
+}
+
+/**
+ * @throws RequeueError when the owner's spec has changed: an earlier leader may already have created children for the new spec.
+ */
+export async function pruneChildren(
+  ports: ChildDeletionPorts,
+  { owner, existence, write }: Parent,
+  { named, listed, isApplied, onPruned }: Pruning,
+): Promise<void> {
+  const { spec, informers } = ports;
+  const isWanted = (child: KubeObject): boolean =>
+    !isApplied(child) &&
+    child.metadata.deletionTimestamp === undefined &&
+    accessTo(child, { spec, owner }).prune &&
+    !isOfOtherShard(ports, child, write);
+  const unwanted = new Map<string, { readonly kind: ResourceKind; readonly seen: KubeObject }>();
+  for (const kind of named) {
+    const children = informers.all(kind).flatMap((informer) => cachedChildren(informer, owner));
+    for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
+  }
+  for (const { kind, children } of listed) {
+    for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
+  }
+  if (unwanted.size === 0) return;
+  if ((await existence.confirm()).metadata.generation !== owner.metadata.generation) {
+    const message = `${owner.kind} ${owner.metadata.name} changed during the reconcile; the next reconcile prunes its children`;
+    throw new RequeueError(message, { after: '1s' });
+  }
+  await forEachChild(unwanted.values(), async (child) => {
+    if ((await deleteIf(ports, child, isWanted, write)) !== 'absent') onPruned(child.seen);
+  });
+}
+
+/**
+ * Every shard reconciles a cluster-scoped owner, and each may apply children in its own namespaces. Each shard has its
+ * own leader election, so the fence annotation shows which of them wrote a child last.
+ */
+function isOfOtherShard({ spec, informers }: ChildDeletionPorts, child: KubeObject, { fence }: WriteOptions): boolean {
+  const { namespace, annotations } = child.metadata;
+  if (spec.namespaceSelector === undefined || namespace === undefined || spec.kind.namespaced) return false;
+  const selected = informers.find(Namespace, { labelSelector: spec.namespaceSelector, metadataOnly: true });
+  const electionOf = (stamp = ''): string | undefined => stamp.split('.', 1)[0];
+  return (
+    selected?.get({ name: namespace }) === undefined &&
+    electionOf(annotations?.[fenceAnnotation]) !== electionOf(fence?.stamp)
+  );
+}
+
+/** @throws RuntimeError `OPTION_INVALID`, `CACHE_NOT_DECLARED` unless the controller owns all of `kinds`. */
+export function assertPrunable(spec: ControllerSpec, kinds: readonly (ResourceKind | KindsIn)[]): void {
+  if (kinds.length === 0) {
+    throw new RuntimeError('OPTION_INVALID', 'ctx.prune() needs at least one kind, as in ctx.prune(Ingress, Job)');
+  }
+  for (const kind of kinds) {
+    if (isKindsIn(kind)) assertOwnedGroups(spec, kind);
+    else if (!isOwnedKind(spec, kind)) {
+      throw new RuntimeError(
+        'CACHE_NOT_DECLARED',
+        `ctx.prune(${kind.kind}) finds children in the cache; declare .owns({ kind: ${kind.kind}, deletable: true })`,
+      );
+    }
+  }
+}
+
+function assertOwnedGroups({ ownedGroups }: ControllerSpec, { groups }: KindsIn): void {
+  const other = groups.find((group) => !includesGroup(ownedGroups, group));
+  if (other === undefined) return;
+  throw new RuntimeError(
+    'OPTION_INVALID',
+    `ctx.prune(): the operator does not own the group '${other}'; declare .owns({ kind: kindsIn('${other}'), deletable: true })`,
+  );
+}

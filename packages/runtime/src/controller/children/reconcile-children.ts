@@ -1,0 +1,179 @@
+/**
+ * The children of one object during one reconcile: `ctx.apply`, `ctx.prune`, and what follows the handler. Kinds that are declared by name
+ * and the groups of `kindsIn` take the same path. docs/adr/0019-children-of-any-kind.md follows one owner along it.
+ */
+import { assertAwaited } from '../../object/assert-awaited.ts';
+import { RuntimeError } from '../../errors.ts';
+import type { JsonObject, KubeObject } from '../../object/kube-object.ts';
+import { keyTextOf, type ObjectKey } from '../../object/object-key.ts';
+import type { KindName, ResourceKind } from '../../object/resource-kind.ts';
+import { isObject } from '../../write/desired-match.ts';
+import { AppliedManifests } from '../context/applied-manifests.ts';
+import { ObjectApplier, type Reconcile, type Target } from '../context/apply-object.ts';
+import type { ApplyOptions, Manifestable } from '../context/context.ts';
+import type { ContextEnvironment } from '../context/context-environment.ts';
+import { KindResolver } from '../context/kind-resolver.ts';
+import { withoutStringData } from '../context/string-data.ts';
+import { assertKey, assertManifest } from '../context/user-references.ts';
+import { declaresGroups } from '../controller-spec.ts';
+import { orphansChildren } from '../finalizers/orphan-deletion.ts';
+import { isKindsIn, type KindsIn } from '../kinds-in.ts';
+import type { Subscription } from '../sources/trigger-watch.ts';
+import { ChildClaim } from './child-claim.ts';
+import { assertPrunable, pruneChildren } from './child-pruning.ts';
+import { GroupChildren } from './group-children.ts';
+import { InventoryWriter } from './inventory-writer.ts';
+
+export class ReconcileChildren {
+  readonly #environment: ContextEnvironment;
+  readonly #reconcile: Reconcile;
+  readonly #resolver: KindResolver;
+  readonly #inventory: InventoryWriter;
+  readonly #groups: GroupChildren;
+  readonly #applier: ObjectApplier;
+  readonly #applied = new AppliedManifests();
+  /** The error of a manifest or reference that could not be resolved: a prune cannot know which child to spare for it. */
+  #unresolved: { readonly error: unknown } | undefined;
+  /** The applies so far, if they may wait for discovery. Never rejects. */
+  #applies: Promise<unknown> | undefined;
+
+  constructor(environment: ContextEnvironment, reconcile: Reconcile) {
+    this.#environment = environment;
+    this.#reconcile = reconcile;
+    this.#resolver = new KindResolver(environment, reconcile.write.signal);
+    this.#inventory = new InventoryWriter(environment, reconcile);
+    this.#groups = new GroupChildren(environment, reconcile, this.#inventory);
+    const claim = new ChildClaim(environment, reconcile);
+    this.#applier = new ObjectApplier(environment, reconcile, {
+      claim,
+      inventory: this.#inventory,
+      groups: this.#groups,
+    });
+  }
+
+  /** `ctx.kindOf` */
+  async kindOf(reference: KindName): Promise<ResourceKind> {
+    try {
+      return await this.#resolver.resolve(reference);
+    } catch (error) {
+      throw this.#blockPruning(error);
+    }
+  }
+
+  /** The key of an object that the handler names. @throws RuntimeError `OPTION_INVALID` */
+  keyOf(kind: ResourceKind, name: string, namespace: string | undefined): ObjectKey {
+    const { spec } = this.#environment;
+    try {
+      if (declaresGroups(spec)) assertKey(kind, name, namespace ?? undefined);
+    } catch (error) {
+      throw this.#blockPruning(error);
+    }
+    if (!kind.namespaced) return { name };
+    const chosen = namespace ?? this.#reconcile.owner.metadata.namespace;
+    if (chosen !== undefined) return { namespace: chosen, name };
+    throw new RuntimeError(
+      'OPTION_INVALID',
+      `${kind.kind} ${name} needs a namespace: ${spec.kind.kind} is cluster-scoped, so none is implied`,
+    );
+  }
+
+  /** `ctx.apply`. The result may share parts with the cache. */
+  apply(manifest: Manifestable<KubeObject>, options: ApplyOptions): Promise<Applied> {
+    const applying = this.#apply(manifest, options);
+    if (declaresGroups(this.#environment.spec)) this.#applies = Promise.allSettled([this.#applies, applying]);
+    return applying;
+  }
+
+  /** Sends a patch of `read`, which may release a child. */
+  async patch(
+    read: KubeObject,
+    patch: JsonObject,
+    send: (kind: ResourceKind) => Promise<KubeObject>,
+  ): Promise<KubeObject> {
+    if (isObject(patch['metadata']) && 'ownerReferences' in patch['metadata']) {
+      this.#environment.formerChildren.forget(read);
+      await this.#inventory.beforeRelease(read);
+    }
+    const kind = this.#resolver.known(read) ?? (await this.#resolver.resolve(read));
+    const patched = await send(kind);
+    this.#groups.afterWrite(kind, patched);
+    return patched;
+  }
+
+  /** `ctx.prune` */
+  async prune(kinds: readonly (ResourceKind | KindsIn)[]): Promise<void> {
+    const { owner, ctx } = this.#reconcile;
+    if (this.#applies !== undefined) await this.#applies;
+    if (this.#unresolved !== undefined) throw this.#unresolved.error;
+    if (orphansChildren(owner)) return;
+    assertPrunable(this.#environment.spec, kinds);
+    const { entries, failure } = await this.#groups.list(kinds.filter(isKindsIn));
+    await pruneChildren(this.#environment, this.#reconcile, {
+      named: kinds.filter((kind): kind is ResourceKind => !isKindsIn(kind)),
+      listed: entries,
+      isApplied: (child) => this.#applied.has(child),
+      onPruned: (child) => ctx.log.info('pruned a child', { kind: child.kind, object: keyTextOf(child) }),
+    });
+    await this.#groups.update(entries);
+    if (failure !== undefined) throw failure;
+  }
+
+  /** The handler has returned or thrown: updates the inventory. Returns the watches that the children need. */
+  async settle(): Promise<readonly Subscription[]> {
+    if (this.#reconcile.write.signal.aborted || !this.#inventory.isUsed) return [];
+    return this.#groups.settle();
+  }
+
+  async #apply(manifest: Manifestable<KubeObject>, options: ApplyOptions): Promise<Applied> {
+    const { advice } = this.#reconcile;
+    let target: Target;
+    try {
+      const given = this.#objectOf(manifest);
+      const known = this.#resolver.known(given);
+      // The caller may mutate its manifest during discovery.
+      const object = known === undefined ? (JSON.parse(JSON.stringify(given)) as KubeObject) : given;
+      const kind = known ?? (await this.#resolver.resolve(object));
+      const isFresh = isBuilder(manifest) && Object.isFrozen(manifest); // our builders are frozen, and return a new object from each call
+      target = { kind, desired: this.#placed(withoutStringData(object, object, undefined), kind), isFresh };
+    } catch (error) {
+      throw this.#blockPruning(error);
+    }
+    const { kind, desired } = target;
+    advice.onApply(kind, this.#applied.add(desired));
+    const object = await this.#applier.apply(target, options);
+    this.#groups.afterWrite(kind, object);
+    return { kind, object };
+  }
+
+  #objectOf(manifest: Manifestable<KubeObject>): KubeObject {
+    assertAwaited(manifest, 'ctx.apply(): the manifest');
+    const object = isBuilder(manifest) ? manifest.toJSON() : (manifest as KubeObject);
+    if (declaresGroups(this.#environment.spec)) assertManifest(object);
+    return object;
+  }
+
+  #placed(object: KubeObject, kind: ResourceKind): KubeObject {
+    const { name, namespace } = object.metadata;
+    if (name === undefined || name === '') {
+      throw new RuntimeError('OPTION_INVALID', `metadata.name of ${kind.kind} is missing; apply needs a fixed name`);
+    }
+    const key = this.keyOf(kind, name, namespace);
+    if (key.namespace === namespace) return object;
+    return { ...object, metadata: { ...object.metadata, namespace: key.namespace } } as KubeObject;
+  }
+
+  /** Makes every later prune of this reconcile throw `error`, and returns it. */
+  #blockPruning(error: unknown): unknown {
+    this.#unresolved = { error };
+    return error;
+  }
+}
+
+interface Applied {
+  readonly kind: ResourceKind;
+  readonly object: KubeObject;
+}
+
+function isBuilder(manifest: unknown): manifest is { toJSON(): KubeObject } {
+  return typeof (manifest as { readonly toJSON?: unknown } | null | undefined)?.toJSON === 'function';
+}

@@ -1,0 +1,49 @@
+/** Reports the fields of other managers that an apply has taken or yielded, or failed on: in the log, as an event, and to the queue. */
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyTextOf } from '../../object/object-key.ts';
+import type { FieldConflict } from '../../write/object-writer.ts';
+import type { AnyKind, HandlerContext } from '../context/context.ts';
+import type { ReconcileFacts } from '../context/reconcile-facts.ts';
+
+interface Reconcile extends Pick<ReconcileFacts, 'active'> {
+  readonly ctx: Pick<HandlerContext<AnyKind>, 'log' | 'warning'>;
+}
+
+export function reportConflicts(
+  { ctx, active }: Reconcile,
+  desired: KubeObject,
+  conflicts: readonly FieldConflict[],
+  action: 'taken' | 'failed' | 'yielded',
+): void {
+  const fields = conflicts.map(({ field, manager }) => `${field} (${manager || 'another manager'})`).join(', ');
+  const key = keyTextOf(desired);
+  // Also a fight in which our values keep changing, such as the timestamps of conditions.
+  if (action === 'taken')
+    active.noteRestored({
+      kind: desired.kind,
+      object: key,
+      manager: conflicts[0]?.manager || 'unknown',
+    });
+  const remedy = conflictRemedy(conflicts);
+  const more = remedy === undefined ? {} : { remedy };
+  // A reconcile that fails because of it logs the error itself.
+  const level = action === 'failed' ? 'debug' : 'warn';
+  ctx.log[level]('apply conflicts with other field managers', {
+    kind: desired.kind,
+    object: key,
+    action,
+    conflicts,
+    ...more,
+  });
+  const summary = `${desired.kind} ${key}: ${action} ${fields}`;
+  void ctx.warning('ApplyConflict', remedy === undefined ? summary : `${summary}; ${remedy}`);
+}
+
+function conflictRemedy(conflicts: readonly FieldConflict[]): string | undefined {
+  if (conflicts.some(({ field }) => field === '.spec.replicas')) {
+    return "if an autoscaler sets it, leave .replicas() out or apply with { onConflict: 'yield' }";
+  }
+  const owner = conflicts.find(({ field }) => field.startsWith('.metadata.ownerReferences['))?.manager;
+  if (owner === undefined || owner === '') return undefined;
+  return `if this operator was called ${owner} before, .adoptFrom({ fieldManagers: ['${owner}'] }) removes what it set and we omit`;
+}
