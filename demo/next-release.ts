@@ -9,6 +9,10 @@ const WebApp = customResource({
   kind: 'WebApp',
   spec: Type.Object({ image: Type.String(), replicas: Type.Integer({ minimum: 2 }) }),
   status: Type.Object({ image: Type.Optional(Type.String()), conditions: Type.Optional(Conditions()) }),
+  columns: [
+    { name: 'Ready', type: 'string', jsonPath: '.status.conditions[?(@.type=="Ready")].status' },
+    { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+  ],
 });
 
 await new Operator(WebApp)

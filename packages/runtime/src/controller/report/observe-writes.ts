@@ -24,7 +24,7 @@ interface Target {
   readonly options: MutationOptions & { readonly read?: KubeObject };
 }
 
-/** `client`, with observed writes. Outside a reconcile it behaves like `client`. */
+/** `client`, with observed writes. Give it to the `ConsistentWriter` of a manager, or reports list no changes. Outside a reconcile it behaves like `client`. */
 export function observeWrites(client: KubeClient, informers: Informers): KubeClient {
   const observed = observedMethods(client, informers);
   return new Proxy(client, {
@@ -56,7 +56,11 @@ function observedMethods(client: KubeClient, informers: Informers): ObservedMeth
       return object;
     },
     async create(kind, object, options) {
-      const result = await client.create(kind, object, options);
+      const result = await client.create(kind, object, options).catch((error: unknown) => {
+        if (options.dryRun !== true && mayHaveWritten(error, options))
+          currentWriteLog()?.add(kind, keyOf(object), unknownEffect);
+        throw error;
+      });
       const effect = effectOfCreate(options, result);
       if (effect !== undefined)
         currentWriteLog()?.add(kind, keyOf(options.subresource ? object : result.object), effect);
