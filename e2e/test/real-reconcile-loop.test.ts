@@ -1,4 +1,5 @@
 /** What the reconcile loop assumes of a real API server. */
+import { Container, Deployment } from '@k8sop/builders';
 import { Conditions, customResource, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -48,6 +49,33 @@ describe('on a real control plane', { timeout: 180_000 }, () => {
     await change('fail', { seen: 'good', conditions: [{ status: 'True', message: 'fetch failed: HTTP 500' }] });
     await change('better', { seen: 'better', conditions: [{ status: 'False' }] });
     expect(await statusOf()).toMatchObject({ conditions: [{ type: 'Degraded', reason: 'ReconcileSucceeded' }] });
+  });
+
+  it('the reports list a creation, a changed field and a deletion, and no default of the server', async () => {
+    const deploying = new Operator(Site)
+      .reconcile(async (ctx) => {
+        const app = new Container('app', 'site:1').env('TEXT', ctx.resource.spec.text);
+        await ctx.apply(new Deployment(ctx.name).container(app));
+      })
+      .owns(Deployment)
+      .selector('reported')
+      .withFinalizer()
+      .probes(false);
+    await using running = RunningOperator.launch(plane.kubeconfig, deploying);
+    const changes = () => running.log.lines.filter(({ msg, level }) => `${level} ${msg}` === 'info reconciled');
+    const reported = (count: number) => expect.poll(changes, patience).toHaveLength(count);
+    const site = Site.manifest('b', { spec: { text: 'first' } });
+    await api.create(sites, { ...site, metadata: { name: 'b', labels: { reported: 'yes' } } });
+    await reported(1);
+    await api.patch(`${sites}/b`, { spec: { text: 'second' } });
+    await reported(2);
+    await api.delete(`${sites}/b`);
+    await reported(3);
+    expect(changes().map((line) => line['changes'])).toEqual([
+      [expect.stringMatching(/^Site b: .*finalizer site.example.com\/finalizer added/), 'Deployment b: created'],
+      ['Deployment b: env TEXT changed (restarts pods)'],
+      ['Site b: deleted'],
+    ]);
   });
 
   it('a restore of etcd is logged once, and later changes are reconciled', async () => {
