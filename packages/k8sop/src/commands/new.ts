@@ -3,11 +3,11 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { shellWord } from '@k8sop/builders/syntax';
 import { isDns1035Label } from '@k8sop/builders/syntax';
 import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
 import { sourcesFromCrd } from './new-from-crd.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
-import { shellWord } from './shell-word.ts';
 
 interface Sample {
   /** An operator also gets the template's Containerfile, configuration and scripts, and its `samples` unless it has its own. */

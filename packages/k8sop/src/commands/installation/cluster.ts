@@ -1,10 +1,10 @@
 /** The requests of `k8sop deploy` and `k8sop uninstall`, addressed by manifest. They wait through an outage of the API server. */
+import { shellWord } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/builders';
 import { type Kind, kindOf } from '@k8sop/builders/kinds';
 import { type Clock, type HttpKubeClient, isRuntimeError, isStatusError, RuntimeError, sleep } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
-import { shellWord } from '../shell-word.ts';
 import { printable } from '../terminal.ts';
 import { isWorkload } from '../workload.ts';
 import { type InstallationName, inventoryKinds } from './inventory.ts';

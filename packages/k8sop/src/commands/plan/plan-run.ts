@@ -2,6 +2,7 @@
  * Makes a plan. This process holds the user's credentials and changes nothing in the cluster. The user's module is loaded in a guarded process,
  * twice if necessary: once to learn the name of the installed workload, and again with that workload's environment.
  */
+import { shellWord } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/builders';
 import type { DeployOptions } from '@k8sop/operator';
 import {
@@ -23,7 +24,6 @@ import { CommandError } from '../command-error.ts';
 import type { Output } from '../command.ts';
 import { variableList } from '../manifest-options.ts';
 import { readableLine } from '../readable-line.ts';
-import { shellWord } from '../shell-word.ts';
 import { isWorkload } from '../workload.ts';
 import { HandlerProcess } from './handler-process.ts';
 import type { PlanOptions } from './plan-arguments.ts';
