@@ -150,6 +150,17 @@ describe('a request', () => {
     expect(await client.listPage(configMapKind, { signal })).toEqual({ items: [], resourceVersion: '10' });
   });
 
+  it('discovers the resource that can be read and patched first, where several have one kind', async () => {
+    const template = { kind: 'Template', namespaced: true };
+    const resources = [
+      { ...template, name: 'processedtemplates', verbs: ['create'] },
+      { ...template, name: 'templates', verbs: ['create', 'get', 'patch'] },
+    ];
+    list = json({ resources });
+    const [first] = await client.servedKinds('template.openshift.io/v1', { signal });
+    expect(first?.plural).toBe('templates');
+  });
+
   it('that gets a login page fails with a hint to check the server URL', async () => {
     list = html;
     const page = client.listPage(configMapKind, { signal });

@@ -75,7 +75,12 @@ interface OpenApiDocument {
 
 /** The discovery document of one version of a group. It also lists subresources, such as `deployments/scale`. */
 interface ResourceList {
-  readonly resources?: readonly { readonly name: string; readonly kind: string; readonly namespaced: boolean }[];
+  readonly resources?: readonly {
+    readonly name: string;
+    readonly kind: string;
+    readonly namespaced: boolean;
+    readonly verbs?: readonly string[] | null;
+  }[];
 }
 
 export class HttpKubeClient implements KubeClient {
@@ -289,7 +294,9 @@ export class HttpKubeClient implements KubeClient {
     try {
       const response = await this.#sender.send(this.#read(versionPath(apiVersion), signal));
       const { resources = [] } = parseBody<ResourceList>(response);
-      return resources.map(({ name, kind, namespaced }) => ({ apiVersion, kind, plural: name, namespaced }));
+      // OpenShift lists a resource that can only be created before the one that holds its Templates.
+      const ordered = resources.toSorted((a, b) => rankOf(b.verbs) - rankOf(a.verbs));
+      return ordered.map(({ name, kind, namespaced }) => ({ apiVersion, kind, plural: name, namespaced }));
     } catch (error) {
       if (isStatusError(error, 404)) return [];
       throw failedDiscovery(apiVersion, error);
@@ -351,6 +358,11 @@ export class HttpKubeClient implements KubeClient {
     const response = await this.#sender.send(call);
     return { object: objectOf(kind, response), created: response.status === 201 };
   }
+}
+
+/** How many of the verbs that a child needs a resource has. */
+function rankOf(verbs: readonly string[] | null | undefined): number {
+  return ['get', 'patch'].filter((verb) => verbs?.includes(verb)).length;
 }
 
 function acceptHeader(projection: string | undefined): string {
