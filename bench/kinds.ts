@@ -84,6 +84,7 @@ const results = { byName: await measure('byName'), kindsIn: await measure('kinds
 const { atRest, withForeign, withoutOwners } = results.kindsIn;
 const guarantees = {
   'no write at rest': atRest.writes === 0,
+  'no read at rest': atRest.reads === 0,
   'one watch per kind': atRest.childWatches === childResources.length,
   'foreign objects add under 1 MB of heap': withForeign.heapMb - atRest.heapMb < 1,
   'no watch without owners': withoutOwners.childWatches === 0,

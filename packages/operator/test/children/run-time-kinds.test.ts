@@ -6,7 +6,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { startTestCluster } from '../../src/testing/test-cluster.ts';
 import { runOperator } from '../../src/testing/test-operator.ts';
 import { ApiClient } from '../api-client.ts';
-import { Bundle, bundle, bundleOperator, Gadget, inventoryName, manifestOf } from '../bundles.ts';
+import { Bundle, bundle, bundleOperator, Gadget, inventoryName, manifestOf, specOf } from '../bundles.ts';
+import { freezeWatch } from './child-fixtures.ts';
 
 const allowed = kindsIn('', 'gadgets.example.com');
 const options = {
@@ -112,7 +113,6 @@ describe("users' input", () => {
     inReconcile(async (ctx) => {
       await expect(ctx.prune(kindsIn('apps'))).rejects.toThrow("does not own the group 'apps'");
       await expect(ctx.kindOf({ ...toGadget('one'), kind: 'Other' })).rejects.toThrow('install its CRD');
-      await expect(ctx.prune(allowed)).rejects.toMatchObject({ code: 'KIND_UNKNOWN' });
       await expect(ctx.get(Gadget, undefined as never)).rejects.toThrow('name of a Gadget is missing');
       await expect(ctx.prune(allowed)).rejects.toMatchObject({ code: 'OPTION_INVALID' });
       await expect(ctx.client.get(Gadget, { ...away, name: 'one/status' }, ctx)).rejects.toThrow('is not valid');
@@ -164,6 +164,115 @@ describe('discovery', () => {
       await t.apply(Gadget.crd().toJSON());
       expect(await ctx.kindOf(Gadget)).toMatchObject({ plural: 'gadgets', namespaced: true });
     }));
+});
+
+describe('an unknown kind that the handler catches from ctx.kindOf', () => {
+  const tolerant = (apiVersion: string) =>
+    bundleOperator(allowed).reconcile(async (ctx) => {
+      for (const object of specOf(ctx).objects) await ctx.apply(object);
+      await ctx.kindOf({ apiVersion, kind: 'Gadget' }).catch(() => undefined);
+      await ctx.prune(allowed);
+    });
+
+  it('spares the children of its API group, and no others', async () => {
+    await using t = await testOperator(tolerant('gadgets.example.com/v9'), options);
+    await t.apply(bundle('a', [gadget('one'), map('old')]));
+    await t.until(ConfigMap, 'old');
+    await t.apply(bundle('a', []));
+    await t.untilGone(ConfigMap, 'old');
+    await t.idle();
+    expect(await t.get(Gadget, 'one')).toBeDefined();
+  });
+
+  it('differs from a failed discovery, which stops all pruning', async () => {
+    await using t = await testOperator(tolerant('gadgets.example.com/v9'), options);
+    await t.apply(bundle('a', [map('old')]));
+    await t.until(ConfigMap, 'old');
+    t.api.inject({ path: '/apis/gadgets.example.com/v9' }, { status: 500 });
+    await t.apply(bundle('a', []));
+    await untilEvent(t, 'gadgets.example.com/v9');
+    expect(await t.get(ConfigMap, 'old')).toBeDefined();
+  });
+});
+
+describe('the cache of children', () => {
+  const requestsOf = ({ api }: OperatorTest) =>
+    api.trace.requests({ user: 'operator' }).flatMap(({ verb, path }) => (verb === 'watch' ? [] : `${verb} ${path}`));
+
+  it('sends no request for an unchanged Bundle, and returns the stored object with its status', async () => {
+    const statuses: unknown[] = [];
+    const operator = bundleOperator(allowed).reconcile(async (ctx) => {
+      const [namespace] = await Promise.all(specOf(ctx).objects.map((object) => ctx.apply(object)));
+      statuses.push(Object(namespace).status);
+      await ctx.prune(allowed);
+    });
+    await using t = await testOperator(operator.requeueAfter('10s'), options);
+    await t.apply(bundle('a', [manifestOf(Namespace, 'own'), map('near'), map('far', away), gadget('one')]));
+    await untilWatches(t, gadgets, 1);
+    t.api.trace.clear();
+    statuses.length = 0;
+    await t.advance('12s');
+    await t.idle();
+    expect(statuses).toEqual([{ phase: 'Active' }]);
+    expect(requestsOf(t)).toEqual([]);
+  });
+
+  it('prunes a child that its watch has not delivered yet', async () => {
+    await using t = await testOperator(bundleOperator(allowed), options);
+    await t.apply(bundle('a', [gadget('one')]));
+    await untilWatches(t, gadgets, 1);
+    await freezeWatch(t, gadgets);
+    await t.apply(bundle('a', [gadget('one'), gadget('two')]));
+    await expect.poll(() => t.get(Gadget, 'two'), patience).toBeDefined();
+    await t.apply(bundle('a', [gadget('one')]));
+    await expect.poll(() => t.get(Gadget, 'two'), patience).toBeUndefined();
+  });
+
+  it('asks discovery again after a 404', async () => {
+    await using t = await testOperator(bundleOperator(allowed), options);
+    await t.apply(bundle('a', [gadget('one')]));
+    await untilWatches(t, gadgets, 1);
+    await freezeWatch(t, gadgets);
+    await t.delete(CustomResourceDefinition, gadgets);
+    await t.untilGone(CustomResourceDefinition, gadgets);
+    t.api.trace.clear();
+    await t.apply(bundle('a', [gadget('two')]));
+    await untilEvent(t, 'install its CRD');
+    expect(requestsOf(t)).toContain(`get /apis/${Gadget.apiVersion}`);
+  });
+});
+
+describe('with adoption off', () => {
+  const operator = bundleOperator(allowed).reconcile(async (ctx) => {
+    for (const object of specOf(ctx).objects) await ctx.apply(object, { owned: ctx.name !== 'keeper' });
+    await ctx.prune(allowed);
+  });
+
+  it('rejects an object that the operator has created for another Bundle', async () => {
+    await using t = await testOperator(operator, options);
+    await t.apply(bundle('keeper', [map('data')]));
+    const stored = await t.until(ConfigMap, 'data');
+    await t.apply(bundle('thief', [map('data')]));
+    await untilEvent(t, 'adoption is off');
+    expect(await t.get(ConfigMap, 'data')).toEqual(stored);
+  });
+
+  it('gives a restored child without an owner reference to its own Bundle, and to no other', async () => {
+    await using t = await testOperator(operator, options);
+    await using admin = adminOf(t);
+    await t.apply(bundle('a', [map('data')]));
+    const { labels, managedFields } = (await t.until(ConfigMap, 'data')).metadata;
+    await t.delete(Bundle, 'a');
+    await t.untilGone(ConfigMap, 'data');
+    const path = '/api/v1/namespaces/default/configmaps';
+    await admin.create(path, map('data', { labels }));
+    await admin.patch(`${path}/data`, { metadata: { managedFields } }, 'merge');
+    await t.apply(bundle('thief', [map('data')]));
+    await untilEvent(t, 'adoption is off');
+    await t.apply(bundle('a', [map('data')]));
+    const { metadata } = await t.until(ConfigMap, 'data', (child) => child.metadata.ownerReferences !== undefined);
+    expect(metadata.ownerReferences).toMatchObject([{ name: 'a' }]);
+  });
 });
 
 describe('the inventory', () => {

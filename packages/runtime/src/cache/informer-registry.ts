@@ -17,6 +17,8 @@ export interface InformerSpec<T extends KubeObject> {
   readonly fieldSelector?: string;
   /** Hold metadata only. @default true for Secret and ConfigMap, otherwise false */
   readonly metadataOnly?: boolean;
+  /** Its failures are left to its holder: they are not logged, do not count as an outage, and it has no status. @default false */
+  readonly isolated?: boolean;
 }
 
 export interface InformerScope {

@@ -48,6 +48,7 @@ const namespaceKind: ResourceKind = { apiVersion: 'v1', kind: 'Namespace', plura
 interface Entry {
   readonly informer: CachedInformer<KubeObject>;
   readonly selection: string;
+  readonly isolated: boolean;
   /** The informer of the selected namespaces. */
   readonly selected: InformerLease<KubeObject> | undefined;
   holderCount: number;
@@ -132,9 +133,9 @@ export class SharedInformers implements InformerRegistry {
   statuses(): readonly InformerStatus[] {
     const sizes = new Map<string, number>();
     const statuses: InformerStatus[] = [];
-    for (const { informer } of this.#entries.values()) {
+    for (const { informer, isolated } of this.#entries.values()) {
       const { kind, namespaces, state, size } = informer;
-      statuses.push({ kind, namespaces, state, size });
+      if (!isolated) statuses.push({ kind, namespaces, state, size });
       sizes.set(kind.kind, (sizes.get(kind.kind) ?? 0) + size);
     }
     for (const [kind, size] of sizes) {
@@ -161,10 +162,12 @@ export class SharedInformers implements InformerRegistry {
 
   #start<T extends KubeObject>(id: string, spec: InformerSpec<T>): Entry {
     const { client, clock, random, metrics, ownManagers, earlierManagers, freeze } = this.#options;
+    const { isolated = false } = spec;
+    const logger = isolated ? silentLogger : this.#log;
     const namespaces = spec.namespaces === undefined || spec.namespaces.length === 0 ? undefined : spec.namespaces;
     if (namespaces !== undefined && namespaces.length > manyNamespaces) {
       const fields = { resource: resourceName(spec.kind), namespaces: namespaces.length };
-      this.#log.warn('one watch per namespace; watching all namespaces is cheaper', fields);
+      logger.warn('one watch per namespace; watching all namespaces is cheaper', fields);
     }
     const selected =
       spec.namespaceSelector === undefined
@@ -174,10 +177,10 @@ export class SharedInformers implements InformerRegistry {
       client,
       clock: clock ?? systemClock,
       random: random ?? systemRandom,
-      logger: this.#log,
-      metrics: metrics ?? noMetrics,
+      logger,
+      metrics: isolated ? noMetrics : (metrics ?? noMetrics),
       kind: spec.kind,
-      availability: this.#availability,
+      availability: isolated ? new ServerAvailability(clock ?? systemClock, logger) : this.#availability,
       namespaces,
       selectedNamespaces: selected?.informer,
       labelSelector: spec.labelSelector,
@@ -192,6 +195,7 @@ export class SharedInformers implements InformerRegistry {
     const entry: Entry = {
       informer: informer as unknown as CachedInformer<KubeObject>,
       selection: selectionOf(spec),
+      isolated,
       selected,
       holderCount: 0,
     };
@@ -234,5 +238,6 @@ function specId<T extends KubeObject>(spec: InformerSpec<T>): string {
     spec.namespaceSelector,
     selectionOf(spec),
     isMetadataOnly(spec),
+    spec.isolated === true,
   ]);
 }

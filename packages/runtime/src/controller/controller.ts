@@ -31,6 +31,7 @@ import { type ControllerSpec, declaredKinds } from './controller-spec.ts';
 import { EventRecorder } from './events/event-recorder.ts';
 import { FailureReport } from './diagnostics/failure-report.ts';
 import { OrphanDeletions } from './finalizers/orphan-deletion.ts';
+import { DiscoveredKinds } from './context/discovered-kinds.ts';
 import type { KindRegistry } from './context/kind-registry.ts';
 import { ObjectReader } from './context/object-reader.ts';
 import { Reconciler } from './loop/reconciler.ts';
@@ -143,6 +144,8 @@ export class Controller {
       cleanedUp: new Set<string>(),
       orphans: this.#orphans,
       triggerWatches: this.#triggerWatches,
+      discoveredKinds: new DiscoveredKinds(this.#triggerWatches),
+      childCaches: () => [...this.#sources.owned, ...this.#triggerWatches.childCaches],
     };
     const pause: Pause = new Pause(environment);
     const reporter: ReconcileReporter = new ReconcileReporter({ ...environment, sources: this.#sources });

@@ -6,7 +6,7 @@ import type { KubeObject, OwnerReference } from './kube-object.ts';
 import { keyTextOf } from './object-key.ts';
 import { groupOf } from './resource-kind.ts';
 
-/** Holds the owner's UID on children outside the owner's scope. */
+/** Holds the owner's UID on kept children, and on children outside the owner's scope. */
 export const ownerUidLabel = 'k8sop.dev/owner-uid';
 /** Names that owner, such as `WebApp.example.com/default/a`: an owner cannot be looked up by UID. */
 export const ownerNameAnnotation = 'k8sop.dev/owner';
@@ -17,6 +17,13 @@ export const ownerNameAnnotation = 'k8sop.dev/owner';
 export const childLabel = 'k8sop.dev/child';
 /** Finds the children in the groups of `kindsIn`, and proves no ownership. Its value is `childLabelOf` the owner. */
 export const partOfLabel = 'k8sop.dev/part-of';
+
+/** With the value `true`, neither a prune nor the deletion of its owner deletes a child. */
+export const keepAnnotation = 'k8sop.dev/keep';
+
+export function isKept({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.[keepAnnotation] === 'true';
+}
 
 /** The labels and the annotation, as the API server names them in an apply conflict. */
 export const ownershipFields: readonly string[] = [
@@ -33,6 +40,23 @@ export function qualifiedName(object: KubeObject): string {
 /** The value of `childLabel` for this object: a hash, because a label value has at most 63 characters. */
 export function childLabelOf(object: KubeObject): string {
   return hash('sha256', qualifiedName(object), 'hex').slice(0, 32);
+}
+
+/** Whether `object` has, or had, owner labels of its own and not those of a copy. */
+export function hasOwnChildLabel(object: KubeObject): boolean {
+  const label = object.metadata.labels?.[childLabel];
+  return label !== undefined && label === childLabelOf(object);
+}
+
+/** What records the owner of a child without an owner reference. */
+export function ownerLabelMarks(
+  child: KubeObject,
+  owner: KubeObject,
+): Readonly<Record<'labels' | 'annotations', Readonly<Record<string, string>>>> {
+  return {
+    labels: { [ownerUidLabel]: owner.metadata.uid ?? '', [childLabel]: childLabelOf(child) },
+    annotations: { [ownerNameAnnotation]: qualifiedName(owner) },
+  };
 }
 
 /** The UID in the owner label, unless the label was copied from another object. The first release wrote no `childLabel`. */

@@ -27,7 +27,7 @@ export interface ChildClaimPorts {
 /** How an existing object became a child. */
 export type Takeover = 'reclaimed' | 'adopted';
 
-/** `onDelete` applies a former child, which an orphan deletion has released. Owning it again would delete it with the owner. */
+/** `onDelete` applies a former child, which an orphan deletion has left. Owning it again would delete it with the owner. */
 export class OrphanedChild extends Error {}
 
 export class ChildClaim {
@@ -59,7 +59,7 @@ export class ChildClaim {
     const { holder, claim, write } = await this.#access(present, actor);
     if (holder !== undefined) throw ownerTaken(present, holder, write);
     if (claim === undefined) throw adoptionRejected({ kind, present, owner });
-    if (claim === 'released') throw new OrphanedChild();
+    if (claim === 'orphaned') throw new OrphanedChild();
     if (claim === 'owned') return undefined;
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
     // its successor.

@@ -35,10 +35,16 @@ export interface Parent {
   readonly write: WriteOptions;
 }
 
+/** A child as a cache or a response has shown it. */
+export interface Child {
+  readonly kind: ResourceKind;
+  readonly seen: KubeObject;
+}
+
 /** Deletes `seen` while `isWanted` holds for its current state; otherwise the outcome is `absent`. */
 export async function deleteIf(
   { client, writer }: DeletionPorts,
-  { kind, seen }: { readonly kind: ResourceKind; readonly seen: KubeObject },
+  { kind, seen }: Child,
   isWanted: (object: KubeObject) => boolean,
   options: WriteOptions & DeleteOptions,
 ): Promise<DeleteResult<KubeObject>['outcome']> {

@@ -14,14 +14,12 @@ import { parseLabelSelector } from '../../object/label-selector.ts';
 import { keyTextOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
 import {
   childLabel,
-  childLabelOf,
   controllerRef,
   findControllerRef,
   isOwnedBy,
   labelledOwnerUid,
+  ownerLabelMarks,
   ownerNameAnnotation,
-  ownerUidLabel,
-  partOfLabel,
   qualifiedName,
   refersToKind,
 } from '../../object/owner-ref.ts';
@@ -29,6 +27,7 @@ import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
 import { applyEntry } from '../../write/field-set.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { includesKind } from '../kinds-in.ts';
+import { otherReferences } from './keep-rules.ts';
 
 /** The options that determine whether children outside the owner's scope can be found for deletion. */
 export type ChildScope = Pick<
@@ -62,20 +61,26 @@ export function withOwner<T extends KubeObject>(child: T, owner: KubeObject, sco
         `${remedy}, or apply it with { owned: false }`,
     );
   }
-  return {
-    ...child,
-    metadata: {
-      ...metadata,
-      labels: { ...metadata.labels, [ownerUidLabel]: owner.metadata.uid ?? '', [childLabel]: childLabelOf(child) },
-      annotations: { ...metadata.annotations, [ownerNameAnnotation]: qualifiedName(owner) },
-    },
-  };
+  return withOwnerLabels(child, owner);
 }
 
-/** `child` with the label by which the children in owned groups are listed and watched. */
-export function withPartOf<T extends KubeObject>(child: T, owner: KubeObject): T {
-  const labels = { ...child.metadata.labels, [partOfLabel]: childLabelOf(owner) };
-  return { ...child, metadata: { ...child.metadata, labels } };
+/** `child` in the form of a kept child. Nothing has to delete it, so it needs no declaration. */
+export function asKept<T extends KubeObject>(child: T, owner: KubeObject): T {
+  const ownerReferences = child.metadata.ownerReferences && otherReferences(child, owner);
+  return withOwnerLabels(
+    { ...child, metadata: { ...child.metadata, ...(ownerReferences && { ownerReferences }) } },
+    owner,
+  );
+}
+
+function withOwnerLabels<T extends KubeObject>(child: T, owner: KubeObject): T {
+  const { metadata } = child;
+  const marks = ownerLabelMarks(child, owner);
+  const labels = { ...metadata.labels, ...marks.labels };
+  return {
+    ...child,
+    metadata: { ...metadata, labels, annotations: { ...metadata.annotations, ...marks.annotations } },
+  };
 }
 
 /**
@@ -84,10 +89,8 @@ export function withPartOf<T extends KubeObject>(child: T, owner: KubeObject): T
  */
 export function namesOwner(object: KubeObject, owner: KubeObject): boolean {
   const { namespace, annotations } = object.metadata;
-  if (canReference(owner, namespace)) {
-    const reference = findControllerRef(object);
-    return reference !== undefined && reference.name === owner.metadata.name && refersToKind(reference, owner);
-  }
+  const reference = canReference(owner, namespace) ? findControllerRef(object) : undefined;
+  if (reference !== undefined) return reference.name === owner.metadata.name && refersToKind(reference, owner);
   return annotations?.[ownerNameAnnotation] === qualifiedName(owner) && labelledOwnerUid(object) !== undefined;
 }
 

@@ -1,16 +1,25 @@
-/** `ctx.prune`: deletes the children that a reconcile has not applied. */
+/** `ctx.prune`: deletes the children that a reconcile has not applied, and releases those that are kept. */
 import { Namespace } from '@k8sop/builders/kinds';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { objectId } from '../../object/object-key.ts';
+import { isKept } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { fenceAnnotation } from '../../write/desired-match.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { includesGroup, isKindsIn, type KindsIn } from '../kinds-in.ts';
 import { RequeueError } from '../loop/author-errors.ts';
-import { type ChildDeletionPorts, deleteIf, forEachChild, isOwnedKind, type Parent } from './child-deletion.ts';
+import {
+  type Child,
+  type ChildDeletionPorts,
+  deleteIf,
+  forEachChild,
+  isOwnedKind,
+  type Parent,
+} from './child-deletion.ts';
 import { cachedChildren } from './child-ownership.ts';
+import type { KeptChildren } from './kept-children.ts';
 import { accessTo } from './object-access.ts';
 
 interface Pruning {
@@ -18,7 +27,8 @@ interface Pruning {
   readonly named: readonly ResourceKind[];
   /** The children in groups. */
   readonly listed: readonly { readonly kind: ResourceKind; readonly children: readonly KubeObject[] }[];
-  readonly isApplied: (child: KubeObject) => boolean;
+  readonly isUnwanted: (child: KubeObject) => boolean;
+  readonly kept: KeptChildren;
   readonly onPruned: (child: KubeObject) => void;
 }
 
@@ -28,30 +38,38 @@ interface Pruning {
 export async function pruneChildren(
   ports: ChildDeletionPorts,
   { owner, existence, write }: Parent,
-  { named, listed, isApplied, onPruned }: Pruning,
+  { named, listed, isUnwanted, kept, onPruned }: Pruning,
 ): Promise<void> {
-  const { spec, informers } = ports;
-  const isWanted = (child: KubeObject): boolean =>
-    !isApplied(child) &&
-    child.metadata.deletionTimestamp === undefined &&
-    accessTo(child, { spec, owner }).prune &&
-    !isOfOtherShard(ports, child, write);
-  const unwanted = new Map<string, { readonly kind: ResourceKind; readonly seen: KubeObject }>();
-  for (const kind of named) {
-    const children = informers.all(kind).flatMap((informer) => cachedChildren(informer, owner));
-    for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
-  }
-  for (const { kind, children } of listed) {
-    for (const seen of children.filter(isWanted)) unwanted.set(objectId(seen), { kind, seen });
+  const cached = named.flatMap((kind) =>
+    ports.informers.all(kind).map((informer) => ({ kind, children: cachedChildren(informer, owner) })),
+  );
+  const unwanted = new Map<string, Child>();
+  for (const { kind, children } of [...cached, ...listed]) {
+    for (const seen of children) {
+      kept.note({ kind, seen });
+      if (isUnwanted(seen)) unwanted.set(objectId(seen), { kind, seen });
+    }
   }
   if (unwanted.size === 0) return;
   if ((await existence.confirm()).metadata.generation !== owner.metadata.generation) {
     const message = `${owner.kind} ${owner.metadata.name} changed during the reconcile; the next reconcile prunes its children`;
     throw new RequeueError(message, { after: '1s' });
   }
+  await kept.protect();
+  const isDeletable = (live: KubeObject): boolean => isUnwanted(live) && !isKept(live);
   await forEachChild(unwanted.values(), async (child) => {
-    if ((await deleteIf(ports, child, isWanted, write)) !== 'absent') onPruned(child.seen);
+    if (kept.stays(child.seen)) await kept.release(child);
+    else if ((await deleteIf(ports, child, isDeletable, write)) !== 'absent') onPruned(child.seen);
   });
+}
+
+/** Whether a prune may remove `child` if the reconcile has not applied it. */
+export function isPrunable(ports: ChildDeletionPorts, { owner, write }: Parent, child: KubeObject): boolean {
+  return (
+    child.metadata.deletionTimestamp === undefined &&
+    accessTo(child, { spec: ports.spec, owner }).prune &&
+    !isOfOtherShard(ports, child, write)
+  );
 }
 
 /**

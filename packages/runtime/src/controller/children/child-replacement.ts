@@ -13,6 +13,7 @@ import { kindOf } from '@k8sop/builders/kinds';
 import type { Clock } from '../../clock.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, objectId } from '../../object/object-key.ts';
+import { isKept } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { contentManagers } from '../../write/field-set.ts';
 import { replicasOf } from '../../write/kept-replicas.ts';
@@ -102,7 +103,7 @@ export class ChildReplacement {
     const { kind, desired, present, actor, onImmutable, rejection } = change;
     const { owner } = actor;
     const isBuiltIn = kindOf(kind.apiVersion, kind.kind) !== undefined;
-    const isOurs = (object: KubeObject): boolean => accessTo(object, actor).claim === 'owned';
+    const isOurs = (object: KubeObject): boolean => accessTo(object, actor).claim === 'owned' && !isKept(object);
     if (
       !isServerStatus(rejection, 422) ||
       present === undefined ||

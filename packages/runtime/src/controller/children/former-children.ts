@@ -22,8 +22,7 @@ export class FormerChildren {
   }
 
   /** Records the owner of `child`, if it has one. */
-  note(child: KubeObject): void {
-    const ownerUid = ownerUidOf(child);
+  note(child: KubeObject, ownerUid: string | undefined = ownerUidOf(child)): void {
     if (ownerUid !== undefined) this.#owners.set(child.metadata.uid ?? '', ownerUid);
   }
 

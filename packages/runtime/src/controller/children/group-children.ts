@@ -1,17 +1,23 @@
 /**
- * The children of one owner in the groups of `.owns(kindsIn(…))`, during one reconcile. No cache holds them, so the owner's inventory
- * says where to look. An entry is stored before its first child, and goes only after a live list has shown none.
+ * The children of one owner in the groups of `.owns(kindsIn(…))`, during one reconcile. The owner's inventory says where to look. An
+ * entry is stored before its first child, and goes only after a live list has shown none.
+ *
+ * The watch of a kind is also its cache, which shows our own writes immediately. A cache can only prove that nothing has to be done; every
+ * deletion rests on a live list.
  */
 import { isStatusError } from '../../client/status-error.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
-import { findControllerRef } from '../../object/owner-ref.ts';
+import { formatKey, keyOf, keyTextOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
+import { childLabelOf, findControllerRef, partOfLabel } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
 import { includesKind, type KindsIn } from '../kinds-in.ts';
+import { isWorking } from '../sources/informer-readiness.ts';
 import type { Subscription } from '../sources/trigger-watch.ts';
-import { forEachChild, isOwnedKind, type Parent } from './child-deletion.ts';
+import { isOwnedKind, type Parent } from './child-deletion.ts';
+import { cachedChildren } from './child-ownership.ts';
 import {
+  insideNamespace,
   type Inventory,
   type ListedChildren,
   outsideNamespace,
@@ -24,10 +30,12 @@ import {
   witnessOf,
 } from './inventory.ts';
 import type { InventoryWriter } from './inventory-writer.ts';
-import { finalizeFound } from './labelled-children.ts';
+import type { KeptChildren } from './kept-children.ts';
 import { listLiveChildren, type LiveChildren, type LiveEntry } from './live-children.ts';
 
-type Ports = Pick<ContextEnvironment, 'spec' | 'client' | 'writer' | 'triggerWatches'>;
+type Ports = Pick<ContextEnvironment, 'spec' | 'client' | 'informers' | 'triggerWatches'>;
+
+const noChildren: LiveChildren = { entries: [], failure: undefined };
 
 export class GroupChildren {
   readonly #ports: Ports;
@@ -39,11 +47,19 @@ export class GroupChildren {
   readonly #recorded = new Map<string, Promise<void>>();
   /** By UID: the applied children that have an owner reference. */
   readonly #witnesses = new Map<string | undefined, Witness>();
+  #partOf: string | undefined;
 
   constructor(ports: Ports, parent: Parent, inventory: InventoryWriter) {
     this.#ports = ports;
     this.#parent = parent;
     this.#inventory = inventory;
+  }
+
+  /** `child` with the label by which the children in groups are listed and watched. */
+  withPartOf(child: KubeObject): KubeObject {
+    this.#partOf ??= childLabelOf(this.#parent.owner);
+    const labels = { ...child.metadata.labels, [partOfLabel]: this.#partOf };
+    return { ...child, metadata: { ...child.metadata, labels } };
   }
 
   /** Call it before the child is read. */
@@ -70,18 +86,14 @@ export class GroupChildren {
     else this.#witnesses.delete(object.metadata.uid);
   }
 
-  /** The candidates of `ctx.prune`. */
-  async list(sets: readonly KindsIn[]): Promise<LiveChildren> {
-    if (sets.length === 0) return { entries: [], failure: undefined };
+  /** The candidates of `ctx.prune`. An entry is listed live unless its cache shows children, and none of them `isUnwanted`. */
+  async list(sets: readonly KindsIn[], isUnwanted: (child: KubeObject) => boolean): Promise<LiveChildren> {
+    if (sets.length === 0) return noChildren;
     const { resources } = await this.#inventory.read();
     const selected = resources.filter((listed) => includesKind(sets, listed));
     this.#watch(selected);
-    // The recorded version may need a conversion webhook that the applied one does not.
-    const current = selected.map((listed) => {
-      const { apiVersion } = this.#appliedKinds.get(resourceId(listed)) ?? listed;
-      return { ...listed, apiVersion };
-    });
-    return listLiveChildren(this.#ports, this.#parent, current);
+    const isSettled = ({ children }: LiveEntry): boolean => children.length > 0 && !children.some(isUnwanted);
+    return this.#find(selected, isSettled);
   }
 
   /** Drops the entries without children, and records the versions that are served. */
@@ -105,23 +117,57 @@ export class GroupChildren {
     return subscriptions;
   }
 
-  /**
-   * Deletes or orphans the children outside the namespace of a deleted owner. Returns those that are still terminating.
-   * @throws RuntimeError `CHILDREN_UNREACHABLE`
-   */
-  async finalize(): Promise<readonly KubeObject[]> {
+  /** For a deleted owner: the children outside its namespace. `kept` learns of these, and of those inside. */
+  async listToFinalize(kept: KeptChildren): Promise<LiveChildren> {
+    const { spec } = this.#ports;
     const { owner, existence } = this.#parent;
+    if (spec.ownedGroups === undefined) return noChildren;
     // The previous leader may have stored an entry that the cache does not show yet.
-    const inventory = readInventory(await existence.confirm(), this.#ports.spec);
-    const resources = outsideNamespace(this.#owned(inventory), owner);
-    this.#watch(resources);
-    const { entries, failure } = await listLiveChildren(this.#ports, this.#parent, resources);
-    const terminating: KubeObject[] = [];
-    await forEachChild(entries, async (entry) => {
-      terminating.push(...(await finalizeFound(this.#ports, this.#parent, entry)));
-    });
-    if (failure !== undefined) throw failure;
-    return terminating;
+    const resources = this.#owned(readInventory(await existence.confirm(), spec));
+    const outside = outsideNamespace(resources, owner);
+    this.#watch(outside);
+    const found = await listLiveChildren(this.#ports, this.#parent, outside);
+    // The garbage collector deletes the others, so a failed list of them does not keep the owner.
+    const inside = await this.#find(insideNamespace(resources, owner), () => true);
+    for (const { kind, children } of [...found.entries, ...inside.entries]) {
+      for (const seen of children) kept.note({ kind, seen });
+    }
+    return found;
+  }
+
+  /** Takes an entry from its cache if that `suffices`, and lists the others. */
+  async #find(resources: readonly ListedChildren[], suffices: (cached: LiveEntry) => boolean): Promise<LiveChildren> {
+    const cached: LiveEntry[] = [];
+    const missed: ListedChildren[] = [];
+    for (const listed of resources) {
+      // The recorded version may need a conversion webhook that the applied one does not.
+      const kind = { ...plainKind(listed), apiVersion: this.#watchedKind(listed).apiVersion };
+      for (const key of listed.keys) {
+        const entry = this.#cached(kind, key);
+        if (entry !== undefined && suffices(entry)) cached.push(entry);
+        else missed.push({ ...kind, keys: [key] });
+      }
+    }
+    const { entries, failure } = await listLiveChildren(this.#ports, this.#parent, missed);
+    return { entries: [...entries, ...cached], failure };
+  }
+
+  /** Undefined unless a working watch covers the entry. */
+  #cached(kind: ResourceKind, key: string): LiveEntry | undefined {
+    const { spec, informers, triggerWatches } = this.#ports;
+    const { namespace } = parseKey(key);
+    const informer = isOwnedKind(spec, kind)
+      ? informers.find(kind, { namespace, metadataOnly: true })
+      : triggerWatches.cacheOf(kind);
+    if (informer === undefined || !isWorking(informer, namespace)) return undefined;
+    const children = cachedChildren(informer, this.#parent.owner).filter(
+      ({ metadata }) => namespace === undefined || metadata.namespace === namespace,
+    );
+    return { kind, key, children };
+  }
+
+  #watchedKind(listed: ResourceKind): ResourceKind {
+    return this.#appliedKinds.get(resourceId(listed)) ?? plainKind(listed);
   }
 
   /** Users can edit the inventory, so an entry outside the groups must not start a watch. */
@@ -141,7 +187,7 @@ export class GroupChildren {
     const { spec, triggerWatches } = this.#ports;
     const { owner } = this.#parent;
     const subscriptions = resources
-      .map((listed) => this.#appliedKinds.get(resourceId(listed)) ?? plainKind(listed))
+      .map((listed) => this.#watchedKind(listed))
       .filter((kind) => !isOwnedKind(spec, kind))
       .map((kind) => ({ kind, reason: 'owned', target: owner.metadata.uid ?? '' }) as const);
     for (const subscription of subscriptions) triggerWatches.subscribe(keyTextOf(owner), subscription);

@@ -44,6 +44,8 @@ export class InventoryWriter {
   /** `Kind key` of the children that this reconcile applies. */
   readonly #applied = new Set<string>();
   #hasStored = false;
+  /** A reconcile consults the inventory for each kind, and rarely changes it. */
+  #parsed: { readonly owner: KubeObject; readonly inventory: Inventory } | undefined;
 
   constructor(ports: InventoryPorts, parent: Parent) {
     this.#ports = ports;
@@ -93,7 +95,7 @@ export class InventoryWriter {
 
   /** The inventory after the writes so far. */
   async read(): Promise<Inventory> {
-    return readInventory(this.#latest(await this.#owner), this.#ports.spec);
+    return this.#inventoryOf(this.#latest(await this.#owner));
   }
 
   /** Sends nothing if nothing changes. @throws if the owner cannot be changed. */
@@ -149,10 +151,18 @@ export class InventoryWriter {
     const { spec } = this.#ports;
     const { write, existence } = this.#parent;
     const name = inventoryAnnotation(spec);
-    const build = (owner: KubeObject) =>
-      annotationPatch(owner, name, formatInventory(change(readInventory(owner, spec), owner)));
+    const build = (owner: KubeObject) => {
+      const before = this.#inventoryOf(owner);
+      const after = change(before, owner);
+      return after === before ? undefined : annotationPatch(owner, name, formatInventory(after));
+    };
     const options = { what: name, options: write, build, skipIfTerminating: false };
     return (await patchWithRetry(this.#ports, spec.kind, this.#latest(known), options)) ?? (await existence.confirm());
+  }
+
+  #inventoryOf(owner: KubeObject): Inventory {
+    if (this.#parsed?.owner !== owner) this.#parsed = { owner, inventory: readInventory(owner, this.#ports.spec) };
+    return this.#parsed.inventory;
   }
 
   /** The cache has the version after our status writes. */

@@ -134,6 +134,14 @@ export function outsideNamespace(resources: readonly ListedChildren[], owner: Ku
     .filter(({ keys }) => keys.length > 0);
 }
 
+/** The other entries of `resources`. */
+export function insideNamespace(resources: readonly ListedChildren[], owner: KubeObject): readonly ListedChildren[] {
+  const { namespace } = owner.metadata;
+  if (namespace === undefined) return resources;
+  const own = formatKey({ namespace, name: wildcardName });
+  return resources.filter(({ keys }) => keys.includes(own)).map((listed) => ({ ...listed, keys: [own] }));
+}
+
 export function witnessOf(
   kind: ResourceKind,
   { metadata: { name = '', uid = '' } }: KubeObject,

@@ -1,26 +1,24 @@
 /**
  * Finalizes the children that the garbage collector does not know: those outside the scope of their owner, which carry
- * its UID as a label. They are deleted, or lose their owner labels after an orphan deletion.
+ * its UID as a label. They are deleted, or lose their owner labels if they are kept or orphaned.
  *
  * Once the owner is gone nothing deletes them. So the cache is used only while it is up to date, and whatever the
  * owner's inventory lists beyond it is looked up on the server. A failed list proves nothing: a kind may be forbidden,
  * or served at another version, and its objects still exist.
  */
 import type { Informer } from '../../cache/informer.ts';
-import type { JsonPatchOperation, KubeClient } from '../../client/kube-client.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
 import { listLive } from '../../client/live-list.ts';
 import { isServerStatus, isStatusError, type StatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
-import { pointerTo } from '../../object/json-pointer.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf, parseKey } from '../../object/object-key.ts';
 import {
   childLabel,
+  isKept,
   isOwnedBy,
   labelledOwnerUid,
-  ownerNameAnnotation,
   ownerUidLabel,
-  partOfLabel,
   refersToKind,
 } from '../../object/owner-ref.ts';
 import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
@@ -38,6 +36,8 @@ import {
   outsideNamespace,
   readInventory,
 } from './inventory.ts';
+import { releasingPatch } from './keep-rules.ts';
+import type { KeptChildren } from './kept-children.ts';
 import { accessTo } from './object-access.ts';
 
 export interface LabelledChildrenPorts {
@@ -64,6 +64,7 @@ export async function finalizeLabelledChildren(
   ports: LabelledChildrenPorts,
   parent: Parent,
   owned: readonly Informer<KubeObject>[],
+  kept: KeptChildren,
 ): Promise<FinalizedChildren> {
   const { owner } = parent;
   const watched: KubeObject[] = [];
@@ -71,7 +72,7 @@ export async function finalizeLabelledChildren(
   await forEachChild(owned, async (informer) => {
     const found = await findWatched(ports.client, parent, informer);
     watched.push(...found.children);
-    terminating.push(...(await finalizeFound(ports, parent, found)));
+    terminating.push(...(await finalizeFound(ports, parent, found, kept)));
   });
   const stranded: ListedChildren[] = [];
   const { children, resources } = readInventory(owner, ports.spec);
@@ -85,6 +86,7 @@ export async function finalizeLabelledChildren(
           ports,
           parent,
           await findOnServer(ports.client, parent, listed, { namespaces: [namespace], mayExist: true }),
+          kept,
         );
       } catch (error) {
         if (!isServerStatus(error, 403) && !isRuntimeError(error, 'CHILDREN_UNREACHABLE')) throw error;
@@ -110,6 +112,7 @@ export async function finalizeFound(
   ports: LabelledChildrenPorts,
   parent: Parent,
   { kind, children }: Found,
+  kept: KeptChildren,
 ): Promise<readonly KubeObject[]> {
   const { owner, existence, write } = parent;
   const isChild = (object: KubeObject): boolean =>
@@ -117,10 +120,14 @@ export async function finalizeFound(
   if (children.some((child) => !isOwnedBy(child, owner.metadata.uid ?? ''))) await existence.confirm();
   const terminating: KubeObject[] = [];
   await forEachChild(withoutOldCopies(children, owner, ports.spec), async (seen) => {
-    if (orphansChildren(owner)) {
-      const build = (child: KubeObject) => (isChild(child) ? unmarkingPatch(child) : undefined);
+    if (kept.stays(seen)) {
+      await kept.release({ kind, seen });
+    } else if (orphansChildren(owner)) {
+      const build = (child: KubeObject) => (isChild(child) ? releasingPatch(child, owner) : undefined);
       await patchWithRetry(ports, kind, seen, { what: ownerUidLabel, options: write, build, skipIfTerminating: false });
-    } else if ((await deleteIf(ports, { kind, seen }, isChild, write)) === 'terminating') {
+    } else if (
+      (await deleteIf(ports, { kind, seen }, (child) => isChild(child) && !isKept(child), write)) === 'terminating'
+    ) {
       terminating.push(seen);
     }
   });
@@ -144,21 +151,6 @@ function withoutOldCopies(
     (child) => child.metadata.labels?.[childLabel] !== undefined || isManagedBy(child, spec),
   );
   return proven.length > 0 || owner.metadata.annotations?.[inventoryAnnotation(spec)] !== undefined ? proven : children;
-}
-
-function unmarkingPatch({ metadata }: KubeObject): readonly JsonPatchOperation[] {
-  const marks = [
-    ['labels', ownerUidLabel],
-    ['labels', childLabel],
-    ['labels', partOfLabel],
-    ['annotations', ownerNameAnnotation],
-  ] as const;
-  return [
-    { op: 'test', path: '/metadata/resourceVersion', value: metadata.resourceVersion },
-    ...marks
-      .filter(([map, name]) => metadata[map]?.[name] !== undefined)
-      .map((mark) => ({ op: 'remove', path: pointerTo(['metadata', ...mark]) }) as const),
-  ];
 }
 
 async function findWatched(client: KubeClient, parent: Parent, informer: Informer<KubeObject>): Promise<Found> {

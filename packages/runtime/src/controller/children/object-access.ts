@@ -8,20 +8,31 @@
  * | is the reconciled object                  | written            | –                               | status, and those we set   |
  * | names our owner, or we made it            | written            | reclaimed, as after a restore   | all, once admitted         |
  * | was seen as a child, and has no owner     | written            | reclaimed, as after a `replace` | all, once admitted         |
+ * | is a released child (`keep-rules.ts`)     | written            | reclaimed if the manifest keeps | all, once admitted         |
  * | has no owner                              | written            | adopted, or `ADOPTION_REJECTED` | all once admitted, otherwise those we set |
  * | has another owner                         | written            | `OWNER_TAKEN`                   | none                       |
  * | is our child of another reconciled object | `OWNER_TAKEN`      | `OWNER_TAKEN`                   | none                       |
  */
 import { kindOf } from '@k8sop/builders/kinds';
 import type { KubeObject, ManagedFieldsEntry } from '../../object/kube-object.ts';
-import { isOwnedBy, ownerUidLabel } from '../../object/owner-ref.ts';
+import {
+  childLabelOf,
+  hasOwnChildLabel,
+  isKept,
+  isOwnedBy,
+  ownerNameAnnotation,
+  ownerUidLabel,
+  partOfLabel,
+  qualifiedName,
+} from '../../object/owner-ref.ts';
 import { applyEntry, type FieldSet } from '../../write/field-set.ts';
 import { replicasManager } from '../../write/kept-replicas.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
-import { type Holder, holdersOf, isChildOf, isManagedBy, namesOwner } from './child-ownership.ts';
+import { includesKind } from '../kinds-in.ts';
+import { hasEarlierManager, type Holder, holdersOf, isChildOf, isManagedBy, namesOwner } from './child-ownership.ts';
 import type { FormerChildren } from './former-children.ts';
 
-type Identity = Pick<ControllerSpec, 'kind' | 'fieldManager' | 'earlier'>;
+type Identity = Pick<ControllerSpec, 'kind' | 'fieldManager' | 'earlier' | 'ownedGroups'>;
 
 /** The controller and the object on whose behalf it acts. */
 export interface Actor {
@@ -34,6 +45,8 @@ export interface Actor {
   readonly goneOwners?: ReadonlySet<string>;
   /** Only for an apply. @default none */
   readonly formerChildren?: Pick<FormerChildren, 'has'>;
+  /** Whether the applied manifest has the annotation `k8sop.dev/keep`. @default false */
+  readonly keeps?: boolean;
 }
 
 export interface Access {
@@ -42,10 +55,10 @@ export interface Access {
   /** Whether our fields may be applied. An apply removes those of the same field manager that it omits. */
   readonly write: boolean;
   /**
-   * How the object is or becomes a child; undefined when it may not. `released`: an orphan deletion of the owner has
-   * released it.
+   * How the object is or becomes a child; undefined when it may not. `orphaned`: an orphan deletion of the owner has
+   * removed its reference.
    */
-  readonly claim: 'owned' | 'reclaimed' | 'adopted' | 'released' | undefined;
+  readonly claim: 'owned' | 'reclaimed' | 'adopted' | 'orphaned' | undefined;
   /**
    * Which fields of the managers in `.adoptFrom()` become ours. An apply that omits them removes them, and other operators may use the
    * same manager's name. `applied`: only those that an apply sets, so nothing is removed. `status`: those, and the whole status.
@@ -68,7 +81,7 @@ export function accessTo(object: KubeObject, actor: Actor): Access {
   const claim = holder === undefined ? claimOf(object, actor, holders) : undefined;
   const isSelf = object.metadata.uid === owner.metadata.uid;
   const isChild = isChildOf(object, owner);
-  const isClaimed = claim !== undefined && claim !== 'released';
+  const isClaimed = claim !== undefined && claim !== 'orphaned';
   return {
     holder,
     write: holder === undefined || !holdsOwnerMark(applyEntry(object, spec)),
@@ -84,16 +97,27 @@ function claimOf(object: KubeObject, actor: Actor, holders: readonly Holder[]): 
   const { uid = '', deletionTimestamp } = owner.metadata;
   if (isOwnedBy(object, uid)) return 'owned';
   if (claims === undefined) return undefined;
-  if (deletionTimestamp !== undefined && holders.length === 0 && isManagedBy(object, spec)) return 'released';
+  if (deletionTimestamp !== undefined && holders.length === 0 && isManagedBy(object, spec)) return 'orphaned';
   if (isOwn(object, actor)) return 'reclaimed';
   return claims === 'any' ? 'adopted' : undefined;
 }
 
 /** Whether `object` is the owner's own, although it does not carry the owner's UID. */
-export function isOwn(object: KubeObject, { spec, owner, formerChildren }: Actor): boolean {
+export function isOwn(object: KubeObject, { spec, owner, claims, formerChildren, keeps }: Actor): boolean {
   // An orphan deletion also removes the owner from its children.
   if (owner.metadata.deletionTimestamp === undefined && formerChildren?.has(object, owner) === true) return true;
-  return namesOwner(object, owner) || holdsOwnerMark(applyEntry(object, spec)) || wasCreatedBy(object, spec);
+  if (namesOwner(object, owner)) return true;
+  if (isReleased(object))
+    return keeps === true || object.metadata.annotations?.[ownerNameAnnotation] === qualifiedName(owner);
+  if (!holdsOwnerMark(applyEntry(object, spec)) && !wasCreatedBy(object, spec)) return false;
+  // In groups, users choose the names. That the controller has created an object does not say for which of them.
+  if (claims !== 'own' || !includesKind(spec.ownedGroups, object)) return true;
+  return object.metadata.labels?.[partOfLabel] === childLabelOf(owner) || hasEarlierManager(object, spec);
+}
+
+/** For an object without a living owner: whether it was a kept child. */
+export function isReleased(object: KubeObject): boolean {
+  return isKept(object) && hasOwnChildLabel(object);
 }
 
 function holdsOwnerMark(entry: ManagedFieldsEntry | undefined): boolean {

@@ -1,11 +1,13 @@
 /** The errors of an apply that may not make an existing object a child, each with its ways out. Pure. */
 import { shellWord } from '@k8sop/builders/syntax';
+import { isServerStatus, StatusError, type StatusErrorOptions } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
-import { controllerRef, ownerUidLabel } from '../../object/owner-ref.ts';
+import { controllerRef, isKept, keepAnnotation, ownerUidLabel } from '../../object/owner-ref.ts';
 import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
 import { canReference, type Holder } from './child-ownership.ts';
+import { isReleased } from './object-access.ts';
 
 /** An existing object, and the owner that applies it. */
 interface Claim {
@@ -18,12 +20,24 @@ export function ownerTaken(present: KubeObject, holder: Holder, mayWrite: boolea
   const shared = mayWrite ? 'apply it with { owned: false }' : 'let every owner apply it with { owned: false }';
   return new RuntimeError(
     'OWNER_TAKEN',
-    `${present.kind} ${keyTextOf(present)} belongs to ${holder.name}; give each owner a child of its own, or ${shared}`,
+    `${present.kind} ${keyTextOf(present)} belongs to ${holder.name}; give each owner a child of its own, or ${shared}. ${moveHint(present, holder)}`,
   );
+}
+
+function moveHint(present: KubeObject, { name }: Holder): string {
+  const annotation = `the annotation ${keepAnnotation}: "true"`;
+  if (!isKept(present))
+    return `To move it, set ${annotation} in both manifests, wait until the object has it, and then drop it from ${name}`;
+  return `To move it, set ${annotation} in this manifest, and drop it from ${name}; if that no longer lists it, remove the object's label ${ownerUidLabel}`;
 }
 
 export function adoptionRejected(claim: Claim): RuntimeError {
   const { present, owner } = claim;
+  if (isReleased(present)) {
+    const fix = `to take it over, set the annotation ${keepAnnotation}: "true" in its manifest`;
+    const problem = `${present.kind} ${keyTextOf(present)} was a kept child of another owner, and adoption is off`;
+    return new RuntimeError('ADOPTION_REJECTED', `${problem}; ${fix}`);
+  }
   return new RuntimeError(
     'ADOPTION_REJECTED',
     `${present.kind} ${keyTextOf(present)} already exists and is not a child of ${owner.kind} ${keyTextOf(owner)}, and adoption is off; ` +
@@ -37,10 +51,17 @@ export function adoptionConflict({ message, cause, details }: RuntimeError, clai
   return new RuntimeError('APPLY_CONFLICT', `${message}. ${lostOwnerHint(claim)}`, { cause, details });
 }
 
+/** The rejection of an update that `onImmutable` would have answered by deleting a kept child. */
+export function notReplaced(rejection: unknown): unknown {
+  if (!isServerStatus(rejection, 422)) return rejection;
+  const fix = `onImmutable never replaces a child with the annotation ${keepAnnotation}; undo the change, or delete the child yourself`;
+  return new StatusError(`${rejection.message}; ${fix}`, rejection as StatusErrorOptions);
+}
+
 function lostOwnerHint({ kind, present, owner }: Claim): string {
-  const { name = '', namespace } = present.metadata;
+  const { name = '', namespace, ownerReferences = [] } = present.metadata;
   const metadata = canReference(owner, namespace)
-    ? { ownerReferences: [...(present.metadata.ownerReferences ?? []), controllerRef(owner)] }
+    ? { ownerReferences: [...ownerReferences.filter(({ controller }) => controller !== true), controllerRef(owner)] }
     : { labels: { [ownerUidLabel]: owner.metadata.uid } };
   const place = namespace === undefined ? [] : ['-n', namespace];
   const words = [

@@ -3,10 +3,10 @@
  * and the groups of `kindsIn` take the same path. docs/adr/0019-children-of-any-kind.md follows one owner along it.
  */
 import { assertAwaited } from '../../object/assert-awaited.ts';
-import { RuntimeError } from '../../errors.ts';
+import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { JsonObject, KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf, type ObjectKey } from '../../object/object-key.ts';
-import type { KindName, ResourceKind } from '../../object/resource-kind.ts';
+import { groupOf, type KindName, type ResourceKind } from '../../object/resource-kind.ts';
 import { isObject } from '../../write/desired-match.ts';
 import { AppliedManifests } from '../context/applied-manifests.ts';
 import { ObjectApplier, type Reconcile, type Target } from '../context/apply-object.ts';
@@ -20,9 +20,10 @@ import { orphansChildren } from '../finalizers/orphan-deletion.ts';
 import { isKindsIn, type KindsIn } from '../kinds-in.ts';
 import type { Subscription } from '../sources/trigger-watch.ts';
 import { ChildClaim } from './child-claim.ts';
-import { assertPrunable, pruneChildren } from './child-pruning.ts';
+import { assertPrunable, isPrunable, pruneChildren } from './child-pruning.ts';
 import { GroupChildren } from './group-children.ts';
 import { InventoryWriter } from './inventory-writer.ts';
+import { KeptChildren } from './kept-children.ts';
 
 export class ReconcileChildren {
   readonly #environment: ContextEnvironment;
@@ -30,10 +31,13 @@ export class ReconcileChildren {
   readonly #resolver: KindResolver;
   readonly #inventory: InventoryWriter;
   readonly #groups: GroupChildren;
+  readonly #kept: KeptChildren;
   readonly #applier: ObjectApplier;
   readonly #applied = new AppliedManifests();
   /** The error of a manifest or reference that could not be resolved: a prune cannot know which child to spare for it. */
   #unresolved: { readonly error: unknown } | undefined;
+  /** The API groups in which `ctx.kindOf` has missed a kind. A child there may only have changed its version, so a prune spares it. */
+  readonly #sparedGroups = new Set<string>();
   /** The applies so far, if they may wait for discovery. Never rejects. */
   #applies: Promise<unknown> | undefined;
 
@@ -43,11 +47,13 @@ export class ReconcileChildren {
     this.#resolver = new KindResolver(environment, reconcile.write.signal);
     this.#inventory = new InventoryWriter(environment, reconcile);
     this.#groups = new GroupChildren(environment, reconcile, this.#inventory);
+    this.#kept = new KeptChildren(environment, reconcile);
     const claim = new ChildClaim(environment, reconcile);
     this.#applier = new ObjectApplier(environment, reconcile, {
       claim,
       inventory: this.#inventory,
       groups: this.#groups,
+      kept: this.#kept,
     });
   }
 
@@ -56,7 +62,9 @@ export class ReconcileChildren {
     try {
       return await this.#resolver.resolve(reference);
     } catch (error) {
-      throw this.#blockPruning(error);
+      if (!isRuntimeError(error, 'KIND_UNKNOWN')) throw this.#blockPruning(error);
+      this.#sparedGroups.add(groupOf(reference.apiVersion));
+      throw error;
     }
   }
 
@@ -96,7 +104,7 @@ export class ReconcileChildren {
     }
     const kind = this.#resolver.known(read) ?? (await this.#resolver.resolve(read));
     const patched = await send(kind);
-    this.#groups.afterWrite(kind, patched);
+    this.#afterWrite(kind, patched);
     return patched;
   }
 
@@ -107,21 +115,29 @@ export class ReconcileChildren {
     if (this.#unresolved !== undefined) throw this.#unresolved.error;
     if (orphansChildren(owner)) return;
     assertPrunable(this.#environment.spec, kinds);
-    const { entries, failure } = await this.#groups.list(kinds.filter(isKindsIn));
+    const isUnwanted = (child: KubeObject): boolean => this.#isUnwanted(child);
+    const { entries, failure } = await this.#groups.list(kinds.filter(isKindsIn), isUnwanted);
     await pruneChildren(this.#environment, this.#reconcile, {
       named: kinds.filter((kind): kind is ResourceKind => !isKindsIn(kind)),
       listed: entries,
-      isApplied: (child) => this.#applied.has(child),
+      isUnwanted,
+      kept: this.#kept,
       onPruned: (child) => ctx.log.info('pruned a child', { kind: child.kind, object: keyTextOf(child) }),
     });
     await this.#groups.update(entries);
     if (failure !== undefined) throw failure;
   }
 
-  /** The handler has returned or thrown: updates the inventory. Returns the watches that the children need. */
+  /** The handler, or one of its applies, has failed. */
+  noteFailure(error: unknown): void {
+    this.#resolver.noteFailure(error);
+  }
+
+  /** The handler has returned or thrown: protects the kept children, and updates the inventory. Returns the watches that the children need. */
   async settle(): Promise<readonly Subscription[]> {
-    if (this.#reconcile.write.signal.aborted || !this.#inventory.isUsed) return [];
-    return this.#groups.settle();
+    if (this.#reconcile.write.signal.aborted) return [];
+    await this.#kept.protect();
+    return this.#inventory.isUsed ? this.#groups.settle() : [];
   }
 
   async #apply(manifest: Manifestable<KubeObject>, options: ApplyOptions): Promise<Applied> {
@@ -140,9 +156,24 @@ export class ReconcileChildren {
     }
     const { kind, desired } = target;
     advice.onApply(kind, this.#applied.add(desired));
-    const object = await this.#applier.apply(target, options);
+    try {
+      const object = await this.#applier.apply(target, options);
+      this.#afterWrite(kind, object);
+      return { kind, object };
+    } catch (error) {
+      this.noteFailure(error);
+      throw error;
+    }
+  }
+
+  #afterWrite(kind: ResourceKind, object: KubeObject): void {
     this.#groups.afterWrite(kind, object);
-    return { kind, object };
+    this.#kept.note({ kind, seen: object });
+  }
+
+  #isUnwanted(child: KubeObject): boolean {
+    if (this.#applied.has(child) || this.#sparedGroups.has(groupOf(child.apiVersion))) return false;
+    return isPrunable(this.#environment, this.#reconcile, child);
   }
 
   #objectOf(manifest: Manifestable<KubeObject>): KubeObject {

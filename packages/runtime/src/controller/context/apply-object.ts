@@ -3,19 +3,21 @@ import { hash } from 'node:crypto';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf, type ObjectKey, objectId } from '../../object/object-key.ts';
-import { refersToKind } from '../../object/owner-ref.ts';
+import { isKept, refersToKind } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import { derivedManager } from '../../write/field-set.ts';
 import type { ApplyOutcome, ApplyRequest, ApplyResult } from '../../write/object-writer.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
 import { type ChildClaim, OrphanedChild, type Takeover } from '../children/child-claim.ts';
 import { isOwnedKind, type Parent } from '../children/child-deletion.ts';
-import { canReference, hasEarlierManager, isSelfOrOwner, withOwner, withPartOf } from '../children/child-ownership.ts';
+import { asKept, canReference, hasEarlierManager, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
 import { isImmutable } from '../children/child-replacement.ts';
 import type { GroupChildren } from '../children/group-children.ts';
 import type { InventoryWriter } from '../children/inventory-writer.ts';
+import { isKeptAfter } from '../children/keep-rules.ts';
+import type { KeptChildren } from '../children/kept-children.ts';
 import { accessTo, isOwn } from '../children/object-access.ts';
-import { adoptionConflict } from '../children/ownership-errors.ts';
+import { adoptionConflict, notReplaced } from '../children/ownership-errors.ts';
 import { type ControllerSpec, declaresUse } from '../controller-spec.ts';
 import { reportConflicts } from '../diagnostics/conflict-report.ts';
 import type { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
@@ -35,6 +37,7 @@ interface Children {
   readonly claim: ChildClaim;
   readonly inventory: InventoryWriter;
   readonly groups: GroupChildren;
+  readonly kept: KeptChildren;
 }
 
 export type Target = Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>>;
@@ -45,6 +48,9 @@ interface InheritedTarget extends Target {
 }
 
 type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead' | 'supersedes'>;
+
+/** The read before an apply has shown an annotation `k8sop.dev/keep` that no cache had. */
+class KeptByHand extends Error {}
 
 export class ObjectApplier {
   readonly #environment: ContextEnvironment;
@@ -72,7 +78,9 @@ export class ObjectApplier {
     };
     const isChild = options.owned !== false && !isSelfOrOwner(desired, this.#object);
     if (!isChild && options.owned !== false) this.#assertNoOwnerInGroups(desired);
-    return isChild ? this.#applyChild(target, options) : this.#applyUnowned(target, options);
+    if (!isChild) return this.#applyUnowned(target, options);
+    const keeps = isKeptAfter(desired, this.#children.kept.stateOf(desired), this.#environment.spec);
+    return this.#applyChild(target, options, keeps);
   }
 
   /** Users write both the manifests and their object's owner references. Together, these would bypass the rules for children. */
@@ -84,29 +92,33 @@ export class ObjectApplier {
     );
   }
 
-  async #applyChild(target: InheritedTarget, options: ApplyOptions): Promise<KubeObject> {
+  /** `keeps`: whether the child gets the marks of a kept child. */
+  async #applyChild(target: InheritedTarget, options: ApplyOptions, keeps: boolean): Promise<KubeObject> {
     const { spec, replacement, formerChildren } = this.#environment;
+    const { claim, kept } = this.#children;
     const { kind, inherited } = target;
     const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
     const group = includesKind(spec.ownedGroups, kind) ? this.#children.groups : undefined;
-    const owned = withOwner(target.desired, this.#object, spec);
-    const marked = group === undefined ? owned : withPartOf(owned, this.#object);
+    const owned = keeps ? asKept(target.desired, this.#object) : withOwner(target.desired, this.#object, spec);
+    const marked = group?.withPartOf(owned) ?? owned;
     const desired = onImmutable === 'fail' ? marked : replacement.scaled(marked);
     const { namespace } = desired.metadata;
-    const isElsewhere = !canReference(this.#object, namespace);
-    const inventory = group ?? (isElsewhere ? this.#children.inventory : undefined);
+    const isOursToDelete = !keeps && !canReference(this.#object, namespace);
+    const inventory = group ?? (isOursToDelete ? this.#children.inventory : undefined);
     const mustRead = !adoptExisting || group !== undefined; // only a read leads to `admit`, which stores the entry
     group?.beforeApply(kind);
     const key = keyOf(desired);
-    const actor = this.#children.claim.actor(adoptExisting ? 'any' : 'own');
+    const actor = { ...claim.actor(adoptExisting ? 'any' : 'own'), keeps: isKept(desired) };
     let existing: KubeObject | undefined;
     let takeover: Takeover | undefined;
     const admit = async (present: KubeObject | undefined): Promise<void> => {
+      if (!keeps && isKeptAfter(desired, present, spec)) throw new KeptByHand();
       if (onImmutable !== 'fail') replacement.assertNotTerminating(present);
       if (present?.metadata.uid !== existing?.metadata.uid) takeover = undefined;
       else if (existing !== undefined) formerChildren.note(existing); // the cache is behind
       existing = present;
-      takeover = (await this.#children.claim.admit(kind, present, actor)) ?? takeover;
+      takeover = (await claim.admit(kind, present, actor)) ?? takeover;
+      if (keeps) await kept.keepContainersOf(kind, desired);
       await inventory?.add(kind, key);
     };
     const forces = { isOwn: (present: KubeObject): boolean => isOwn(present, actor) };
@@ -114,33 +126,43 @@ export class ObjectApplier {
     try {
       if (inherited !== undefined) {
         await admit(inherited);
+        // The takeover removes the earlier manager, which was the proof of ownership.
+        if (takeover === 'reclaimed') formerChildren.note(inherited, this.#object.metadata.uid);
         const { finalizers } = desired.metadata;
         await adoptFields(this.#environment, kind, inherited, actor, { ...this.#reconcile.write, finalizers });
       }
       ({ object } = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead }));
     } catch (rejection) {
+      if (rejection instanceof KeptByHand) return this.#applyChild(target, options, true);
       if (rejection instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
       if (takeover === 'adopted' && existing !== undefined && isRuntimeError(rejection, 'APPLY_CONFLICT'))
         throw adoptionConflict(rejection, { kind, present: existing, owner: this.#object });
+      if (keeps || (existing !== undefined && isKept(existing))) {
+        throw onImmutable !== 'fail' && existing !== undefined ? notReplaced(rejection) : rejection;
+      }
       if (onImmutable !== 'fail') {
-        return replacement.replace(
-          { kind, desired, present: existing, actor, onImmutable, rejection },
-          this.#reconcile.write,
-        );
+        const change = { kind, desired, present: existing, actor, onImmutable, rejection };
+        return replacement.replace(change, this.#reconcile.write);
       }
       if (isImmutable(rejection)) this.#reconcile.advice.onImmutableChild(kind);
       throw rejection;
     }
+    object = await kept.afterApply({ kind, seen: object }, keeps);
     if (onImmutable !== 'fail') replacement.created(object);
     if (!isWatchedWhole(spec, kind)) formerChildren.note(object);
-    if (takeover !== undefined) await this.#reportTakeover(object, takeover);
-    this.#reconcile.advice.onChild(kind);
-    const missed = this.#reconcile.advice.missedSelectors(kind, object);
-    if (missed.length > 0) await this.#reportUnwatched(object, missed);
+    await this.#reportChild(kind, object, takeover);
     if (inventory === undefined) return object;
     await inventory.add(kind, key); // also after an apply that was not sent, in case the annotation was removed
-    if (isElsewhere) await this.#reconcile.advice.onChildElsewhere(kind, namespace);
+    if (isOursToDelete) await this.#reconcile.advice.onChildElsewhere(kind, namespace);
     return object;
+  }
+
+  async #reportChild(kind: ResourceKind, child: KubeObject, takeover: Takeover | undefined): Promise<void> {
+    const { advice } = this.#reconcile;
+    if (takeover !== undefined) await this.#reportTakeover(child, takeover);
+    advice.onChild(kind);
+    const missed = advice.missedSelectors(kind, child);
+    if (missed.length > 0) await this.#reportUnwatched(child, missed);
   }
 
   /** An apply to the reconciled object carries its UID, so that it neither recreates the object nor changes a successor. */

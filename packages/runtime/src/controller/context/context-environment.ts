@@ -1,3 +1,5 @@
+import type { Informer } from '../../cache/informer.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { Clock } from '../../clock.ts';
@@ -14,6 +16,7 @@ import type { ControllerSpec } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { OrphanDeletions } from '../finalizers/orphan-deletion.ts';
 import type { TriggerWatches } from '../sources/trigger-watches.ts';
+import type { DiscoveredKinds } from './discovered-kinds.ts';
 import type { KindRegistry } from './kind-registry.ts';
 import type { ObjectReader } from './object-reader.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
@@ -42,4 +45,7 @@ export interface ContextEnvironment {
   readonly cleanedUp: Set<string>;
   readonly orphans: OrphanDeletions;
   readonly triggerWatches: TriggerWatches;
+  readonly discoveredKinds: DiscoveredKinds;
+  /** The informers of the kinds in `.owns()`, and of those in its groups that have children. */
+  readonly childCaches: () => readonly Informer<KubeObject>[];
 }

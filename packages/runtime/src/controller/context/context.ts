@@ -190,11 +190,12 @@ export interface HandlerContext<K = AnyKind> extends Context<K> {
   removeCondition(...types: string[]): Promise<void>;
   /**
    * The token of a kind that a user's object names, such as in a `targetRef`. Declare its group with `kindsIn`.
-   * @throws RuntimeError `KIND_UNKNOWN` for a kind that is outside the groups or not served, `OPTION_INVALID` for a malformed reference.
+   * @throws RuntimeError `KIND_UNKNOWN` for a kind that is outside the groups or not served; a later `prune` then spares that API group.
+   * `OPTION_INVALID` for a malformed reference.
    */
   kindOf(reference: { readonly apiVersion: string; readonly kind: string }): Promise<ResourceKind<UntypedObject>>;
   /**
-   * As in `Context`, but also accepts `kindsIn(…)`, whose children it lists on the API server.
+   * As in `Context`, but also accepts `kindsIn(…)`, whose children it finds through the inventory of the reconciled object.
    * @throws RuntimeError `CHILDREN_UNREACHABLE` when a list fails, after it has pruned the rest.
    */
   prune(...kinds: readonly [AnyKind | KindsIn, ...(AnyKind | KindsIn)[]]): Promise<void>;
@@ -260,7 +261,7 @@ export interface Context<K = AnyKind> {
   delete(kind: AnyKind, name: string, options?: DeleteOptions): Promise<void>;
   /**
    * Deletes the children of these kinds that this controller applied earlier and this reconcile has not applied. Call it after the last
-   * `apply`. It sends no request when there is nothing to delete. Declare each kind with `.owns({ kind, deletable: true })`.
+   * `apply`. It releases a child with the annotation `k8sop.dev/keep` instead, and sends no request when there is nothing to do. Declare each kind with `.owns({ kind, deletable: true })`.
    * @throws RequeueError when the spec of the reconciled object has changed since the reconcile began.
    */
   prune(...kinds: readonly [AnyKind, ...AnyKind[]]): Promise<void>;

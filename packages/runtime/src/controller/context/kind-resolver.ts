@@ -4,10 +4,12 @@
  */
 import { kindOf } from '@k8sop/builders/kinds';
 import type { KubeClient } from '../../client/kube-client.ts';
+import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import { groupOf, isSameKind, type KindName, type ResourceKind } from '../../object/resource-kind.ts';
 import { type ControllerSpec, declaredKinds, declaresGroups } from '../controller-spec.ts';
 import { includesKind } from '../kinds-in.ts';
+import type { DiscoveredKinds } from './discovered-kinds.ts';
 import type { KindRegistry } from './kind-registry.ts';
 import { assertKindName } from './user-references.ts';
 
@@ -15,6 +17,7 @@ interface KindResolverPorts {
   readonly spec: ControllerSpec;
   readonly client: Pick<KubeClient, 'servedKinds'>;
   readonly kinds: KindRegistry;
+  readonly discoveredKinds: DiscoveredKinds;
 }
 
 export class KindResolver {
@@ -22,6 +25,8 @@ export class KindResolver {
   readonly #signal: AbortSignal;
   /** By `apiVersion`. */
   readonly #discoveries = new Map<string, Promise<readonly ResourceKind[]>>();
+  /** The kinds that came from `discoveredKinds`. */
+  readonly #used = new Set<ResourceKind>();
 
   constructor(ports: KindResolverPorts, signal: AbortSignal) {
     this.#ports = ports;
@@ -40,13 +45,26 @@ export class KindResolver {
     return this.#withoutDiscovery(reference) ?? (await this.#discover({ apiVersion, kind }));
   }
 
+  /** After a 404 for a whole resource, discovery is asked again about the kinds of this reconcile. */
+  noteFailure(error: unknown): void {
+    if (!isStatusError(error, 404) || isObjectMissing(error)) return;
+    for (const kind of this.#used) this.#ports.discoveredKinds.forget(kind);
+  }
+
+  #cached(reference: KindName): ResourceKind | undefined {
+    const kind = this.#ports.discoveredKinds.get(reference);
+    if (kind !== undefined) this.#used.add(kind);
+    return kind;
+  }
+
   #withoutDiscovery(reference: KindName): ResourceKind | undefined {
     const { spec } = this.#ports;
     const { apiVersion, kind } = reference;
     const declared = declaredKinds(spec).find((one) => isSameKind(one, reference));
     if (declared !== undefined) return declared;
     const builtIn = kindOf(apiVersion, kind) as ResourceKind | undefined;
-    if (includesKind(spec.ownedGroups, reference) || includesKind(spec.usedGroups, reference)) return builtIn;
+    if (includesKind(spec.ownedGroups, reference) || includesKind(spec.usedGroups, reference))
+      return builtIn ?? this.#cached(reference);
     if (builtIn !== undefined && !declaresGroups(spec)) return builtIn;
     throw new RuntimeError(
       'KIND_UNKNOWN',
@@ -62,7 +80,11 @@ export class KindResolver {
     const discovery = this.#ports.client.servedKinds?.(apiVersion, { signal: this.#signal }) ?? Promise.resolve([]);
     this.#discoveries.set(apiVersion, discovery);
     const found = (await discovery).find((served) => served.kind === kind);
-    if (found !== undefined) return found;
+    if (found !== undefined) {
+      this.#ports.discoveredKinds.add(found);
+      return found;
+    }
+    this.#ports.discoveredKinds.forget({ apiVersion, kind });
     throw new RuntimeError(
       'KIND_UNKNOWN',
       `the API server does not serve ${kind} in ${apiVersion}; install its CRD, or use a version that is served`,

@@ -281,8 +281,9 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     this.#status?.assertWritten();
   }
 
-  /** The handler has returned or thrown. */
-  async settleChildren(): Promise<void> {
+  /** The handler has returned, or has thrown `error`. */
+  async settleChildren(error?: unknown): Promise<void> {
+    this.#children.noteFailure(error);
     this.#subscriptions.push(...(await this.#children.settle()));
   }
 
@@ -348,7 +349,7 @@ export async function callHandler(
     action = await handler(context);
     context.end();
   } catch (error) {
-    await context.settleChildren().catch(() => undefined); // the handler's error is the one to report
+    await context.settleChildren(error).catch(() => undefined); // the handler's error is the one to report
     throw error;
   }
   await context.settleChildren();

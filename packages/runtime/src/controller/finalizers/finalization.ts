@@ -16,7 +16,9 @@ import { reportWaitingOwner } from './waiting-owner.ts';
 import { GroupChildren } from '../children/group-children.ts';
 import { type ListedChildren, outsideNamespace, readInventory } from '../children/inventory.ts';
 import { InventoryWriter } from '../children/inventory-writer.ts';
-import { finalizeLabelledChildren } from '../children/labelled-children.ts';
+import { forEachChild, type Parent } from '../children/child-deletion.ts';
+import { KeptChildren } from '../children/kept-children.ts';
+import { type FinalizedChildren, finalizeFound, finalizeLabelledChildren } from '../children/labelled-children.ts';
 import { ObjectExistence } from '../context/object-existence.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
 import { callHandler, writeOptions } from '../context/reconcile-context.ts';
@@ -29,7 +31,7 @@ const childCheckMs = 60_000;
 /** Either the requeue that `onDelete` returned, or the object without our finalizers. */
 export type Finalized = { readonly action: Action } | { readonly left: KubeObject | undefined };
 
-/** `finalizers`: those of the object that are ours. Without any, nothing is done. */
+/** `finalizers`: those of the object that are ours. Without any, it only protects kept children. */
 export async function finalizeObject(
   environment: ContextEnvironment,
   facts: ReconcileFacts,
@@ -37,8 +39,11 @@ export async function finalizeObject(
   finalizers: readonly string[],
 ): Promise<Finalized> {
   const { spec, orphans, cleanedUp, logger } = environment;
-  if (finalizers.length === 0) return { left: facts.object };
   const write = writeOptions(spec, facts);
+  if (finalizers.length === 0) {
+    await new KeptChildren(environment, { owner: facts.object, write }).protect();
+    return { left: facts.object };
+  }
   const { uid = '' } = facts.object.metadata;
   let object = await orphans.annotate(facts.object, write);
   if (object !== undefined && spec.onDelete !== undefined && !cleanedUp.has(uid)) {
@@ -54,9 +59,7 @@ export async function finalizeObject(
   if (object === undefined) return { left: undefined };
   facts.active.signal.throwIfAborted();
   const parent = { owner: object, existence: new ObjectExistence(environment, spec.kind, facts), write };
-  const { terminating: declared, stranded } = await finalizeLabelledChildren(environment, parent, owned);
-  const groups = spec.ownedGroups && new GroupChildren(environment, parent, new InventoryWriter(environment, parent));
-  const terminating = groups === undefined ? declared : [...declared, ...(await groups.finalize())];
+  const { terminating, stranded } = await finalizeChildren(environment, parent, owned);
   if (terminating.length > 0) {
     cleanedUp.add(uid);
     await reportWaitingOwner(environment, facts, terminating);
@@ -73,6 +76,26 @@ export async function finalizeObject(
       'the operator no longer declares their kind or namespace, and cannot list or delete them',
     );
   return { left: await releaseFinalizers(environment, spec.kind, object, finalizers, write) };
+}
+
+/** Kept children are protected first, because the deletion of a Namespace or a CRD would take them along. */
+async function finalizeChildren(
+  environment: ContextEnvironment,
+  parent: Parent,
+  owned: readonly Informer<KubeObject>[],
+): Promise<FinalizedChildren> {
+  const kept = new KeptChildren(environment, parent);
+  const groups = new GroupChildren(environment, parent, new InventoryWriter(environment, parent));
+  const { entries, failure } = await groups.listToFinalize(kept);
+  await kept.protect();
+  const declared = await finalizeLabelledChildren(environment, parent, owned, kept);
+  const terminating = [...declared.terminating];
+  await forEachChild(entries, async (entry) => {
+    terminating.push(...(await finalizeFound(environment, parent, entry, kept)));
+  });
+  await kept.releaseAll();
+  if (failure !== undefined) throw failure;
+  return { terminating, stranded: declared.stranded };
 }
 
 /** This version of the operator holds no finalizer, and is about to remove that of an earlier one. */

@@ -12,6 +12,7 @@ import type { Change } from '../../cache/informer.ts';
 import { isStatusError } from '../../client/status-error.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
+import { hasOwnChildLabel } from '../../object/owner-ref.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
 import { inventoryAnnotation, parseInventory } from '../children/inventory.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
@@ -64,11 +65,10 @@ export class OrphanDeletions {
     const { witness } = parseInventory(annotations?.[inventoryAnnotation(this.#spec)]);
     if (witness === undefined || witness.ownerUid !== uid) return false;
     try {
-      const { metadata } =
-        (await this.#ports.client.get(witness, { ...keyOf(owner), name: witness.name }, { signal })) ?? {};
-      return (
-        metadata?.uid === witness.uid && !(metadata.ownerReferences ?? []).some((reference) => reference.uid === uid)
-      );
+      const live = await this.#ports.client.get(witness, { ...keyOf(owner), name: witness.name }, { signal });
+      if (live === undefined || live.metadata.uid !== witness.uid) return false;
+      if (hasOwnChildLabel(live)) return false; // k8sop itself has removed the reference of a kept child
+      return !(live.metadata.ownerReferences ?? []).some((reference) => reference.uid === uid);
     } catch (error) {
       if (isStatusError(error, 403) || isStatusError(error, 404)) return false; // its kind is no longer declared, or served
       throw error;

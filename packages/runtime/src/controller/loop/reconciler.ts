@@ -9,6 +9,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
 import type { Action } from './action.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
+import { KeptChildren } from '../children/kept-children.ts';
 import { mayHoldUnseen } from '../controller-spec.ts';
 import { finalizeObject, reportUnfinalizedChildren } from '../finalizers/finalization.ts';
 import { ensureFinalizer, releaseFinalizers } from '../finalizers/finalizer.ts';
@@ -97,9 +98,17 @@ export class Reconciler {
     const held = this.#isHeld(facts.object, finalizers) ? facts.object : await this.#hold(facts, finalizers);
     if (held === undefined) return 'gone';
     const paused = pauseReason(held);
-    if (paused !== undefined) return this.#pause.show({ ...facts, object: held }, paused).then(() => 'skipped');
+    if (paused !== undefined) return this.#skipPaused({ ...facts, object: held }, paused);
     const object = this.#pause.isShownOn(held) ? await this.#resume({ ...facts, object: held }) : held;
     return object === undefined ? 'skipped' : this.#handle({ ...facts, object });
+  }
+
+  /** People pause an object to work on its children by hand, which includes keeping them. */
+  async #skipPaused(facts: ReconcileFacts, reason: string): Promise<Result> {
+    const write = writeOptions(this.#environment.spec, facts);
+    await new KeptChildren(this.#environment, { owner: facts.object, write }).protect();
+    await this.#pause.show(facts, reason);
+    return 'skipped';
   }
 
   /** Whether `#hold` has nothing to do, as in most reconciles. */

@@ -17,6 +17,7 @@ import { RuntimeError } from '../../errors.ts';
 import type { Logger } from '../../logger.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
+import { isKept } from '../../object/owner-ref.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Trigger, TriggerReason } from '../../queue/trigger.ts';
@@ -24,6 +25,7 @@ import { backgroundPriority, type WorkQueue } from '../../queue/work-queue.ts';
 import type { Random } from '../../random.ts';
 import type { AttributedHandler, OwnWrites } from '../../write/own-writes.ts';
 import { CachedObjects, dataRemedy } from '../context/cached-objects.ts';
+import { indexKeptChildren } from '../children/kept-index.ts';
 import { ownerMark } from '../children/child-ownership.ts';
 import type { FormerChildren } from '../children/former-children.ts';
 import {
@@ -259,11 +261,12 @@ export class Sources {
     const lease = informers.acquire(informerOfWatch(spec, owned));
     this.#logMetadataOnly(owned, lease);
     this.#owned.push(lease.informer);
+    indexKeptChildren(lease.informer);
     this.#subscribe(
       lease,
       (change, runOf) => {
         if (runOf === undefined && owned.labels === undefined) this.#options.formerChildren.observe(change);
-        if (this.#isCovered(change) || owned.where?.test(change) === false) return;
+        if (this.#isCovered(change) || (owned.where?.test(change) === false && !togglesKeep(change))) return;
         const standby = isStandby() ? 'handled' : undefined; // most likely a write of the leader
         for (const key of this.#ownersOf(change)) {
           if (key !== runOf)
@@ -431,6 +434,11 @@ function changesSpec(change: Change<KubeObject>): boolean {
   const { previous, object } = change;
   if (previous.metadata.generation === object.metadata.generation) return false;
   return !sameJson(asJson(previous)['spec'], asJson(object)['spec']);
+}
+
+/** The annotation protects a child only once a reconcile has removed its owner reference. */
+function togglesKeep(change: Change<KubeObject>): boolean {
+  return isKept(change.object) !== (change.type === 'updated' && isKept(change.previous));
 }
 
 /** After a restore of etcd even a change of the status alone is reconciled: the controller's own writes were lost. */

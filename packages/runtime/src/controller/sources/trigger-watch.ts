@@ -1,4 +1,4 @@
-/** One metadata-only watch of a kind that is known only at run time, and the reconciled objects that use it. */
+/** One watch of a kind that is known only at run time, and the reconciled objects that use it. */
 import type { Change, Informer } from '../../cache/informer.ts';
 import type { InformerLease, InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -32,24 +32,30 @@ export interface TriggerWatchPorts {
 export class TriggerWatch {
   readonly #ports: TriggerWatchPorts;
   readonly #kind: ResourceKind;
-  readonly #reason: Subscription['reason'];
+  readonly reason: Subscription['reason'];
   /** The keys of the reconciled objects, by target. */
   readonly #users = new Map<string, Set<string>>();
   /** Empty while the watch does not run. */
   readonly #cleanUps: (() => void)[] = [];
   /** The namespaces that have been listed; `undefined` stands for all. */
   #listed: ReadonlySet<string | undefined> = new Set();
+  #informer: Informer<KubeObject> | undefined;
   #isAbsent = false;
   #problem: string | undefined;
 
   constructor(ports: TriggerWatchPorts, { kind, reason }: Subscription) {
     this.#ports = ports;
     this.#kind = kind;
-    this.#reason = reason;
+    this.reason = reason;
   }
 
   get isUsed(): boolean {
     return this.#users.size > 0;
+  }
+
+  /** Undefined while the watch does not run. */
+  get informer(): Informer<KubeObject> | undefined {
+    return this.#informer;
   }
 
   /** Starts the watch, also after it has ended with its resource. */
@@ -69,6 +75,7 @@ export class TriggerWatch {
 
   stop(): void {
     for (const cleanUp of this.#cleanUps.splice(0)) cleanUp();
+    this.#informer = undefined;
     this.#listed = new Set();
     this.#problem = undefined;
   }
@@ -76,8 +83,9 @@ export class TriggerWatch {
   #start(): void {
     const { spec, informers, ownWrites, acquire } = this.#ports;
     const lease = acquire();
+    this.#informer = lease.informer;
     // A reconcile reads a cache of the kind if there is one. That cache may be behind this watch, so its events count too.
-    for (const informer of [lease.informer, ...informers.all(this.#kind)]) {
+    for (const informer of new Set([lease.informer, ...informers.all(this.#kind)])) {
       const handler = ownWrites.filter(spec.name, this.#kind, (change, runOf) => this.#onChange(change, runOf));
       this.#cleanUps.push(informer.addHandler(handler));
     }
@@ -85,11 +93,12 @@ export class TriggerWatch {
       lease.informer.onState(() => this.#onState(lease.informer)),
       () => lease.release(),
     );
+    this.#onState(lease.informer); // another controller may have started the informer
   }
 
   #onChange(change: Change<KubeObject>, runOf: string | undefined): void {
     if (change.initial) return; // all users are requeued after the first list
-    const trigger = { reason: this.#reason, kind: this.#kind.kind, ...keyOf(change.object) };
+    const trigger = { reason: this.reason, kind: this.#kind.kind, ...keyOf(change.object) };
     const states = change.type === 'updated' ? [change.previous, change.object] : [change.object];
     for (const target of new Set(states.map((object) => this.#targetOf(object)))) {
       for (const key of this.#users.get(target) ?? []) {
@@ -99,7 +108,7 @@ export class TriggerWatch {
   }
 
   #targetOf(object: KubeObject): string {
-    return this.#reason === 'watched' ? keyTextOf(object) : (ownerMark(object, this.#ports.spec.kind)?.uid ?? '');
+    return this.reason === 'watched' ? keyTextOf(object) : (ownerMark(object, this.#ports.spec.kind)?.uid ?? '');
   }
 
   #onState(informer: Informer<KubeObject>): void {
@@ -132,7 +141,7 @@ export class TriggerWatch {
   }
 
   #requeueUsers(): void {
-    const trigger = { reason: this.#reason, kind: this.#kind.kind };
+    const trigger = { reason: this.reason, kind: this.#kind.kind };
     for (const key of this.#keys()) this.#ports.queue.add(key, { trigger });
   }
 

@@ -1,9 +1,13 @@
 /**
  * The watches that reconciles start: for children in the groups of `kindsIn`, and for `ctx.get` with `watch`.
  *
- * They only trigger reconciles. Their informers are outside the shared caches, so they never answer a read, delay a reconcile or affect
- * readiness. A watch ends with its last user, with leadership, or when its resource disappears.
+ * They never delay a reconcile or affect readiness. A watch ends with its last user, with leadership, or when its resource disappears.
+ *
+ * A watch of children selects them by a label, and is one of the shared caches: writes and prunes use it, as for `.owns({ kind, labels })`.
+ * A watch for `ctx.get` holds only metadata, and is outside those caches, so it never answers a read.
  */
+import type { Informer } from '../../cache/informer.ts';
+import type { InformerLease, InformerRegistry } from '../../cache/informer-registry.ts';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { SharedInformers } from '../../cache/shared-informers.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
@@ -13,13 +17,16 @@ import type { Logger } from '../../logger.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { type ObjectKey, parseKey } from '../../object/object-key.ts';
 import { partOfLabel } from '../../object/owner-ref.ts';
-import { kindId } from '../../object/resource-kind.ts';
+import { kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import type { Random } from '../../random.ts';
+import { indexKeptChildren } from '../children/kept-index.ts';
 import { informerOfWatch } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
+import { isWorking } from './informer-readiness.ts';
 import { type Subscription, TriggerWatch, type TriggerWatchPorts } from './trigger-watch.ts';
 
 interface TriggerWatchesPorts extends Omit<TriggerWatchPorts, 'acquire' | 'warn'> {
+  readonly informers: Pick<InformerRegistry, 'acquire' | 'all'>;
   readonly client: KubeClient;
   readonly clock: Clock;
   readonly random: Random;
@@ -47,6 +54,22 @@ export class TriggerWatches {
 
   get isEmpty(): boolean {
     return this.#subscriptions.size === 0;
+  }
+
+  /** The caches of children. */
+  get childCaches(): readonly Informer<KubeObject>[] {
+    return [...this.#watches.values()].flatMap(({ reason, informer }) => (reason === 'owned' && informer) || []);
+  }
+
+  /** The cache of the children of this kind, while an owner has some. */
+  cacheOf(kind: ResourceKind): Informer<KubeObject> | undefined {
+    return this.#watches.get(watchId({ kind, reason: 'owned' }))?.informer;
+  }
+
+  /** Whether a watch of this kind works, so that the API server serves it. */
+  isWatching(kind: ResourceKind): boolean {
+    const informer = this.cacheOf(kind) ?? this.#watches.get(watchId({ kind, reason: 'watched' }))?.informer;
+    return informer !== undefined && isWorking(informer);
   }
 
   /** Accepts subscriptions until `stop` aborts, and then ends all watches. */
@@ -92,15 +115,20 @@ export class TriggerWatches {
   }
 
   #newWatch(subscription: Subscription): TriggerWatch {
-    const { kind, reason } = subscription;
-    const selection = reason === 'owned' ? { labels: partOfLabel } : {};
-    const informer = informerOfWatch(this.#ports.spec, { kind, metadataOnly: true, ...selection });
     const ports: TriggerWatchPorts = {
       ...this.#ports,
-      acquire: () => this.#outsideReconcile(() => this.#informers.acquire(informer)),
+      acquire: () => this.#outsideReconcile(() => this.#acquire(subscription)),
       warn: (key, message) => this.#warn(key, message),
     };
     return new TriggerWatch(ports, subscription);
+  }
+
+  #acquire({ kind, reason }: Subscription): InformerLease<KubeObject> {
+    const { spec, informers } = this.#ports;
+    if (reason === 'watched') return this.#informers.acquire(informerOfWatch(spec, { kind, metadataOnly: true }));
+    const lease = informers.acquire({ ...informerOfWatch(spec, { kind, labels: partOfLabel }), isolated: true });
+    indexKeptChildren(lease.informer);
+    return lease;
   }
 
   #warn(key: string, message: string): void {
@@ -114,7 +142,7 @@ export class TriggerWatches {
 }
 
 /** A CRD may be installed again with another plural or scope. */
-function watchId({ kind, reason }: Subscription): string {
+function watchId({ kind, reason }: Omit<Subscription, 'target'>): string {
   return `${reason} ${kindId(kind)} ${kind.plural} ${kind.namespaced}`;
 }
 

@@ -1,0 +1,173 @@
+/**
+ * The kept children of one owner, during one reconcile. `keep-rules.ts` has their marks.
+ *
+ * Deleting a Namespace or a CRD deletes everything in it. So such a child gets the annotation, too, before a kept child is written into it.
+ * The annotation then outlasts the release of that child, after which nothing else would show what the Namespace holds.
+ */
+import type { JsonPatchOperation } from '../../client/kube-client.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyTextOf } from '../../object/object-key.ts';
+import { isKept, keepAnnotation, labelledOwnerUid, qualifiedName } from '../../object/owner-ref.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import { isNewerVersion } from '../../object/resource-version.ts';
+import type { ContextEnvironment } from '../context/context-environment.ts';
+import { patchWithRetry } from '../finalizers/finalizer.ts';
+import { type Child, forEachChild, type Parent } from './child-deletion.ts';
+import { canReference, isChildOf } from './child-ownership.ts';
+import {
+  containerName,
+  isContainer,
+  keepingPatch,
+  reasonToStay,
+  releasingPatch,
+  unlabellingPatch,
+} from './keep-rules.ts';
+import { cachedKeptChildren } from './kept-index.ts';
+
+type Ports = Pick<ContextEnvironment, 'client' | 'writer' | 'childCaches' | 'formerChildren' | 'recorder' | 'logger'>;
+type Build = (child: KubeObject) => readonly JsonPatchOperation[] | undefined;
+
+export class KeptChildren {
+  readonly #ports: Ports;
+  readonly #parent: Pick<Parent, 'owner' | 'write'>;
+  /** By `qualifiedName`: the newest known state of the kept children, and of the Namespaces and CRDs. */
+  readonly #known = new Map<string, Child>();
+
+  constructor(ports: Ports, parent: Pick<Parent, 'owner' | 'write'>) {
+    this.#ports = ports;
+    this.#parent = parent;
+    this.#noteCached();
+  }
+
+  /** The known state of a manifest's object, if it is kept or a container. */
+  stateOf(manifest: KubeObject): KubeObject | undefined {
+    return this.#known.size === 0 ? undefined : this.#known.get(qualifiedName(manifest))?.seen;
+  }
+
+  /** Records a result of a write or a list. */
+  note(child: Child): void {
+    const known = this.stateOf(child.seen);
+    const isNews =
+      known === undefined
+        ? isKept(child.seen) || isContainer(child.kind)
+        : isNewerVersion(child.seen.metadata.resourceVersion, known.metadata.resourceVersion);
+    if (isNews) this.#known.set(qualifiedName(child.seen), child);
+  }
+
+  /** Keeps the owner's Namespace and CRD that hold `object`, which is a kept child or its manifest. */
+  async keepContainersOf(kind: ResourceKind, object: KubeObject): Promise<void> {
+    for (const container of this.#containersOf(kind, object)) {
+      if (isKept(container.seen)) continue;
+      const kept = await this.#patch(container, (child) => keepingPatch(child, this.#parent.owner));
+      if (kept === undefined || !isKept(kept)) continue;
+      const message = `added ${keepAnnotation} to ${nameOf(kept)}, because it holds the kept ${nameOf(object)}`;
+      await this.#record('Kept', message);
+    }
+  }
+
+  /** After an apply: removes the marks of the other form, which another field manager may have written. Returns the result. */
+  async afterApply(child: Child, wasAppliedAsKept: boolean): Promise<KubeObject> {
+    const { seen } = child;
+    const { owner } = this.#parent;
+    if (isKept(seen)) return (await this.#detach(child)) ?? seen;
+    const hasStrayLabels =
+      !wasAppliedAsKept &&
+      canReference(owner, seen.metadata.namespace) &&
+      labelledOwnerUid(seen) === owner.metadata.uid;
+    if (!hasStrayLabels) return seen;
+    return (await this.#patch(child, (live) => (isKept(live) ? undefined : unlabellingPatch(live)))) ?? seen;
+  }
+
+  /** Puts every kept child, applied or not, out of reach of the garbage collector and of the deletion of its containers. */
+  async protect(): Promise<void> {
+    this.#noteCached();
+    if (this.#known.size === 0) return;
+    await forEachChild(this.#kept(), async (child) => {
+      await this.keepContainersOf(child.kind, child.seen);
+      await this.#detach(child);
+    });
+  }
+
+  /** Whether `child` must be released instead of deleted. Call `protect` first. */
+  stays(child: KubeObject): boolean {
+    return reasonToStay(this.#newest(child), this.#parent.owner) !== undefined;
+  }
+
+  /** Removes the owner from a child that stays. */
+  async release({ kind, seen }: Child): Promise<void> {
+    const { owner } = this.#parent;
+    const child = this.#newest(seen);
+    if (!isChildOf(child, owner)) return;
+    const build: Build = (live) => (reasonToStay(live, owner) === undefined ? undefined : releasingPatch(live, owner));
+    const released = await this.#patch({ kind, seen: child }, build);
+    if (released === undefined || isChildOf(released, owner)) return;
+    this.#ports.formerChildren.forget(released);
+    const reason = reasonToStay(released, owner);
+    this.#ports.logger.info('released a child', {
+      key: keyTextOf(owner),
+      kind: kind.kind,
+      object: keyTextOf(seen),
+      reason,
+    });
+    await this.#record('Released', `released ${nameOf(released)} instead of deleting it, because ${reason}`);
+  }
+
+  /** For a deleted owner. A successor of its name would otherwise seem to hold the children. */
+  releaseAll(): Promise<void> {
+    return forEachChild(this.#kept(), (child) => this.release(child));
+  }
+
+  #noteCached(): void {
+    for (const informer of this.#ports.childCaches()) {
+      for (const seen of cachedKeptChildren(informer, this.#parent.owner)) this.note({ kind: informer.kind, seen });
+    }
+  }
+
+  #kept(): readonly Child[] {
+    return [...this.#known.values()].filter(({ seen }) => isKept(seen) && isChildOf(seen, this.#parent.owner));
+  }
+
+  #newest(object: KubeObject): KubeObject {
+    const known = this.stateOf(object);
+    if (known === undefined || known.metadata.uid !== object.metadata.uid) return object;
+    return isNewerVersion(known.metadata.resourceVersion, object.metadata.resourceVersion) ? known : object;
+  }
+
+  #containersOf(kind: ResourceKind, object: KubeObject): readonly Child[] {
+    for (const informer of this.#ports.childCaches()) {
+      const name = containerName(informer.kind, kind, object);
+      const seen = name === undefined ? undefined : informer.get({ name });
+      if (seen !== undefined) this.note({ kind: informer.kind, seen });
+    }
+    return [...this.#known.values()].filter(
+      ({ seen }) => seen.metadata.name === containerName(seen, kind, object) && isChildOf(seen, this.#parent.owner),
+    );
+  }
+
+  #detach(child: Child): Promise<KubeObject | undefined> {
+    return this.#patch(child, (live) => (isKept(live) ? keepingPatch(live, this.#parent.owner) : undefined));
+  }
+
+  /** Patches the object while it is a child. Returns its newest state; undefined if it is gone. */
+  async #patch({ kind, seen }: Child, build: Build): Promise<KubeObject | undefined> {
+    const { owner, write } = this.#parent;
+    const result = await patchWithRetry(this.#ports, kind, seen, {
+      what: keepAnnotation,
+      options: write,
+      build: (live) => (isChildOf(live, owner) ? build(live) : undefined),
+      skipIfTerminating: false,
+    });
+    if (result !== undefined) this.note({ kind, seen: result });
+    return result;
+  }
+
+  #record(reason: string, message: string): Promise<void> {
+    const { signal, fence } = this.#parent.write;
+    const options = { signal, ...(fence && { fence }) };
+    return this.#ports.recorder.record(this.#parent.owner, { type: 'Normal', reason, message }, options);
+  }
+}
+
+function nameOf(object: KubeObject): string {
+  return `${object.kind} ${keyTextOf(object)}`;
+}
