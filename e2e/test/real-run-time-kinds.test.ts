@@ -162,6 +162,28 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
     await disappears(pathOf(Secret, 'first'));
   });
 
+  // Invariant `kept-child`.
+  it('spares kept children and their Namespace from the garbage collector, and moves one to another owner', async () => {
+    await using _running = launch();
+    const annotations = { 'k8sop.dev/keep': 'true' };
+    const stored = manifestOf(Gadget, 'stored', { namespace: 'store', annotations });
+    const maps = ['by-hand', 'collected'].map((name) => manifestOf(ConfigMap, name));
+    await put(Bundle, bundle('keeper', [manifestOf(Namespace, 'store'), stored, ...maps]));
+    await appears(pathOf(ConfigMap, 'collected'));
+    const before = await api.get(pathOf(Gadget, 'stored', 'store'));
+    await api.patch(pathOf(ConfigMap, 'by-hand'), { metadata: { annotations } }, 'merge');
+    await appears(pathOf(ConfigMap, 'by-hand'), { metadata: { labels: { 'k8sop.dev/child': expect.any(String) } } });
+    await api.delete(`${pathOf(Bundle, 'keeper')}?propagationPolicy=Foreground`);
+    await disappears(pathOf(Bundle, 'keeper'));
+    await disappears(pathOf(ConfigMap, 'collected'));
+    expect(await api.get(pathOf(ConfigMap, 'by-hand'))).toBeDefined();
+    expect(await api.get('/api/v1/namespaces/store')).toMatchObject({ status: { phase: 'Active' } });
+    const { metadata } = await put(Bundle, bundle('heir', [stored]));
+    await appears(pathOf(Gadget, 'stored', 'store'), {
+      metadata: { uid: before?.metadata.uid, labels: { 'k8sop.dev/owner-uid': metadata.uid } },
+    });
+  });
+
   it('applies, prunes and finalizes while an unrelated aggregated API is broken', async () => {
     const services = '/apis/apiregistration.k8s.io/v1/apiservices';
     const service = { namespace: 'default', name: 'missing' };

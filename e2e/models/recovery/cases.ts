@@ -45,6 +45,7 @@ const policy = (namespace: string, app: string) => ({
   spec: { podSelector: { matchLabels: { app } } },
 });
 const Issuer = customResource({ group: 'cert-manager.io', version: 'v1', kind: 'Issuer', spec: Type.Object({}) });
+const Pool = customResource({ group: 'metallb.io', version: 'v1', kind: 'Pool', spec: Type.Object({}) });
 
 export const recoveryCases: readonly RecoveryCase[] = [
   {
@@ -76,6 +77,22 @@ export const recoveryCases: readonly RecoveryCase[] = [
       { objects: [Issuer.manifest('web', { spec: {} })] },
       { objects: [policy('default', 'a')] },
     ),
+  },
+  {
+    file: runTimeKinds,
+    marker: 'new Operator(Addon)',
+    options: { kinds: [Pool] },
+    async scenario(t, { Addon }) {
+      const controller = new Deployment('controller').container(new Container('main', 'controller:1'));
+      const pool = (finalizers: string[]) => Pool.manifest('main', { metadata: { finalizers }, spec: {} });
+      await put(t, Addon, { objects: [controller.toJSON(), pool([])] });
+      await t.until(Pool, 'main');
+      await t.apply(pool(['metallb.io/cleanup']));
+      await t.delete(Addon, 'main');
+      await t.until(Pool, 'main', ({ metadata }) => metadata.deletionTimestamp !== undefined);
+      await t.until(Deployment, 'controller');
+      await t.apply(pool([]));
+    },
   },
   {
     file: runTimeKinds,

@@ -10,7 +10,7 @@ const program = fileURLToPath(new URL('./main.ts', import.meta.url));
 // Invariant `samples-recover`.
 it.each([
   ['patterns.md', 5],
-  ['run-time-kinds.md', 3],
+  ['run-time-kinds.md', 4],
 ])(
   'the operators of %s pass checkRecovery',
   async (page, count) => {

@@ -34,6 +34,7 @@ describe('a generated handler', () => {
 });
 
 // Invariant `inventory-first`.
+// Invariant `kept-child`.
 describe('an operator with kindsIn', () => {
   let cluster: ModelCluster;
   beforeAll(async () => void (cluster = await embeddedCluster()));

@@ -4,7 +4,8 @@ import { ConfigMap, CustomResourceDefinition, Namespace, Role } from '@k8sop/bui
 import { customResource, EmbeddedResource } from '@k8sop/operator';
 import { type AnyKind, isStatusError, type KubeObject } from '@k8sop/runtime';
 import { Type } from 'typebox';
-import { keyOf } from '../../../../packages/runtime/src/object/object-key.ts';
+import { keyOf, keyTextOf, type ObjectKey } from '../../../../packages/runtime/src/object/object-key.ts';
+import { controllerRef } from '../../../../packages/runtime/src/object/owner-ref.ts';
 import type { ModelCluster } from '../programs/model-cluster.ts';
 import type { Change, Child, Owner } from './history.ts';
 
@@ -18,6 +19,7 @@ export const Bundle: DefinedKind = customResource({
 });
 const plain = { version: 'v1', spec: Type.Object({}) };
 const Zone: DefinedKind = customResource({ ...plain, group: 'zones.example.com', kind: 'Zone', scope: 'Cluster' });
+const keepAnnotation = 'k8sop.dev/keep';
 const user = { fieldManager: 'kubectl', force: true, signal: new AbortController().signal };
 
 export class BundleWorld {
@@ -28,7 +30,9 @@ export class BundleWorld {
   readonly #cluster: ModelCluster;
   readonly #specs = new Map<Owner, readonly Child[]>();
   /** For each child that has been in a spec: whether it has been in every spec since. */
-  readonly #isKept = new Map<string, boolean>();
+  readonly #isListed = new Map<string, boolean>();
+  /** The addresses of the children that a person has tried to annotate. */
+  readonly #keptByHand = new Set<string>();
 
   constructor(cluster: ModelCluster) {
     this.#cluster = cluster;
@@ -44,7 +48,18 @@ export class BundleWorld {
 
   /** Whether a spec has ever dropped this child, written as in `configmaps shop/a-1`. */
   mayBeDeleted(address: string): boolean {
-    return this.#isKept.get(address) === false;
+    return this.#isListed.get(address) === false;
+  }
+
+  /** Whether an annotation has reached the child depends on the timing of the run. */
+  mayBeKeptByHand(object: KubeObject): boolean {
+    return this.#keptByHand.has(this.#addressOf(object));
+  }
+
+  /** `plural` and `key` are those of a write. */
+  child(plural: string, key: ObjectKey): Promise<KubeObject | undefined> {
+    const kind = Object.values(this.kinds).find((one) => one.plural === plural) as AnyKind;
+    return this.#cluster.user.get(kind, key, user).catch(() => undefined);
   }
 
   owner(name: string): Promise<KubeObject | undefined> {
@@ -72,16 +87,71 @@ export class BundleWorld {
     return [...bundles, ...children].map(summaryOf).toSorted();
   }
 
-  /** The owners and their children. The cluster has no garbage collector, so objects that it would delete are left out. */
-  async objects(): Promise<readonly KubeObject[]> {
-    const query = { ...user, labelSelector: `run=${this.id}` };
-    const lists = [Bundle, ...Object.values(this.kinds)].map((kind) => this.#cluster.user.listPage(kind, query));
-    const all = (await Promise.all(lists)).flatMap(({ items }) => items);
+  /**
+   * The owners and their children. The cluster has no garbage collector, so the objects that it would delete are listed apart. Released
+   * children are left out.
+   */
+  async objects(): Promise<Record<'present' | 'collected', readonly KubeObject[]>> {
+    const all = await this.#all();
     const uids = new Set(all.map(({ metadata }) => metadata.uid));
-    return all.filter(
-      ({ metadata: { name = '', ownerReferences = [] } }) =>
-        !name.startsWith('copy-') && ownerReferences.every(({ uid }) => uids.has(uid)),
+    const isCollected = ({ metadata }: KubeObject): boolean =>
+      (metadata.ownerReferences ?? []).some(({ uid }) => !uids.has(uid));
+    const isReleased = (object: KubeObject): boolean =>
+      isKept(object) &&
+      !object.metadata.ownerReferences?.length &&
+      !uids.has(object.metadata.labels?.['k8sop.dev/owner-uid']);
+    return {
+      present: all.filter((object) => !isCollected(object) && !isReleased(object)),
+      collected: all.filter(isCollected),
+    };
+  }
+
+  async #all(): Promise<readonly KubeObject[]> {
+    const query = { ...user, labelSelector: `run=${this.id}` };
+    const lists = [Bundle, ...Object.values(this.kinds)].map((kind) =>
+      this.#cluster.user.listPage(kind, query).then(
+        ({ items }) => items,
+        (error: unknown) => (isStatusError(error, 404) ? [] : Promise.reject(error as Error)),
+      ),
     );
+    return (await Promise.all(lists)).flat().filter(({ metadata }) => !metadata.name?.startsWith('copy-'));
+  }
+
+  /** As backup tools do, it keeps labels and annotations, and writes the references under a field manager of its own. */
+  async #restore(name: Owner): Promise<void> {
+    const client = this.#cluster.user;
+    const old = await this.owner(name);
+    if (old === undefined || old.metadata.deletionTimestamp !== undefined) return;
+    const { uid: oldUid, labels, annotations, finalizers } = old.metadata;
+    const children = (await this.#all()).filter(
+      ({ metadata }) =>
+        metadata.namespace === this.namespaces.home &&
+        (metadata.ownerReferences?.[0]?.uid ?? metadata.labels?.['k8sop.dev/owner-uid']) === oldUid,
+    );
+    await client.mergePatch(Bundle, keyOf(old), { metadata: { finalizers: null } }, user);
+    await client.delete(Bundle, keyOf(old), user);
+    const metadata = { ...keyOf(old), labels, annotations, finalizers };
+    const { object } = await client.create(Bundle, { ...old, metadata } as KubeObject, user);
+    const patch = { metadata: { ownerReferences: [controllerRef(object)] } };
+    for (const child of children)
+      await client.mergePatch(this.#kindOf(child), keyOf(child), patch, { ...user, fieldManager: 'restore' });
+  }
+
+  async #keepByHand(manifest: KubeObject): Promise<void> {
+    this.#keptByHand.add(this.#addressOf(manifest));
+    const { present } = await this.objects();
+    const isDeleting = present.some(({ metadata }) => metadata.deletionTimestamp !== undefined);
+    if (isDeleting || !present.some((object) => this.#addressOf(object) === this.#addressOf(manifest))) return;
+    const patch = { metadata: { annotations: { [keepAnnotation]: 'true' } } };
+    await this.#cluster.user.mergePatch(this.#kindOf(manifest), keyOf(manifest), patch, user);
+  }
+
+  #kindOf({ kind }: KubeObject): AnyKind {
+    return this.kinds[kind as Child['kind']] ?? Bundle;
+  }
+
+  #addressOf(object: KubeObject): string {
+    return `${this.#kindOf(object).plural} ${keyTextOf(object)}`;
   }
 
   async #perform(change: Change): Promise<unknown> {
@@ -99,11 +169,13 @@ export class BundleWorld {
       this.#noteSpecs();
       return client.delete(Bundle, keyOf(this.#bundle(change.owner)), user);
     }
+    if (change.type === 'restore') return this.#restore(change.owner);
     if (!('child' in change)) return undefined;
     const kind = this.kinds[change.child.kind];
     const manifest = this.#manifest(change.owner, change.child);
     const key = keyOf(manifest);
     if (change.type === 'deleteChild') return client.delete(kind, key, user);
+    if (change.type === 'keepChild') return this.#keepByHand(manifest);
     if (change.type === 'editChild')
       return client.mergePatch(kind, key, { metadata: { labels: { value: 'drift' } } }, user);
     const { labels = {}, annotations = {} } = (await client.get(kind, key, user))?.metadata ?? {};
@@ -114,13 +186,10 @@ export class BundleWorld {
 
   #noteSpecs(): void {
     const addresses = [...this.#specs].flatMap(([owner, children]) =>
-      children.map((child) => {
-        const { namespace, name } = this.#manifest(owner, child).metadata;
-        return `${this.kinds[child.kind].plural} ${[namespace, name].filter(Boolean).join('/')}`;
-      }),
+      children.map((child) => this.#addressOf(this.#manifest(owner, child))),
     );
-    for (const known of this.#isKept.keys()) if (!addresses.includes(known)) this.#isKept.set(known, false);
-    for (const address of addresses) if (!this.#isKept.has(address)) this.#isKept.set(address, true);
+    for (const known of this.#isListed.keys()) if (!addresses.includes(known)) this.#isListed.set(known, false);
+    for (const address of addresses) if (!this.#isListed.has(address)) this.#isListed.set(address, true);
   }
 
   #bundle(name: Owner): KubeObject {
@@ -128,10 +197,12 @@ export class BundleWorld {
     return { apiVersion: Bundle.apiVersion, kind: Bundle.kind, metadata };
   }
 
-  #manifest(owner: Owner, { kind, place, number, value }: Child): KubeObject {
+  #manifest(owner: Owner, { kind, place, number, value, keep, moves }: Child): KubeObject {
     const { apiVersion, namespaced } = this.kinds[kind];
     const scope = namespaced ? { namespace: this.namespaces[place] } : {};
-    const metadata = { ...scope, name: `${owner}-${number}-${this.id}`, labels: { run: this.id, value } };
+    const name = `${moves ? 'moved' : owner}-${number}-${this.id}`;
+    const annotations = keep ? { annotations: { [keepAnnotation]: 'true' } } : {};
+    const metadata = { ...scope, name, labels: { run: this.id, value }, ...annotations };
     return { apiVersion, kind, metadata, ...(kind === 'Gadget' || kind === 'Zone' ? { spec: {} } : {}) };
   }
 
@@ -147,6 +218,10 @@ export class BundleWorld {
     await client.delete(CustomResourceDefinition, { name: `gadgets.${this.id}.example.com` }, user);
     while (await client.serves(this.#gadget, user)) await this.#cluster.delivery(1);
   }
+}
+
+export function isKept({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.[keepAnnotation] === 'true';
 }
 
 export function summaryOf({ kind, metadata: { namespace = '', name, labels, deletionTimestamp } }: KubeObject): string {

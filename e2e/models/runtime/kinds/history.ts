@@ -12,25 +12,31 @@ export interface Child {
   readonly place: 'home' | 'away';
   readonly number: number;
   readonly value: string;
+  /** Whether the manifest has the annotation `k8sop.dev/keep`. */
+  readonly keep: boolean;
+  /** A child that moves from `a` to `b` has one name in both specs. */
+  readonly moves?: true;
 }
 
 export type Change =
   | { readonly type: 'edit'; readonly owner: Owner; readonly children: readonly Child[] }
-  | { readonly type: 'delete'; readonly owner: Owner }
-  /** `copy` creates a foreign object with the labels and annotations of the child. */
-  | { readonly type: 'deleteChild' | 'editChild' | 'copy'; readonly owner: Owner; readonly child: Child }
+  /** `restore` gives the owner a new UID while the operator is down, and writes a reference to it into each child in its namespace. */
+  | { readonly type: 'delete' | 'restore'; readonly owner: Owner }
+  /** `copy` creates a foreign object with the labels and annotations of the child. `keepChild` annotates it by hand. */
+  | { readonly type: 'deleteChild' | 'editChild' | 'copy' | 'keepChild'; readonly owner: Owner; readonly child: Child }
   | { readonly type: 'installCrd' | 'removeCrd' | 'endTerm' };
 
 export type Fault =
   | { readonly type: 'crashBefore' | 'crashAfter' | 'rejectWrite'; readonly write: number }
   | { readonly type: 'failRead'; readonly verb: 'discover' | 'list' | 'get' }
+  | { readonly type: 'lag'; readonly kind: Child['kind'] }
   | { readonly type: 'down' };
 
 export interface Step {
   readonly change: Change;
   /** Lasts for this step. */
   readonly fault: Fault | undefined;
-  /** Whether an operator that has crashed misses the next step, too. */
+  /** Whether an operator that has crashed, or a watch that lags, misses the next step, too. */
   readonly staysDown: boolean;
 }
 
@@ -48,12 +54,25 @@ export function generateHistory(seed: number): History {
     ? [{ change: { type: 'installCrd' }, fault: undefined, staysDown: false }]
     : [];
   for (let left = 4 + dice.below(4); left > 0; left--) {
-    const change = drawChange(dice, specs);
-    if (change.type === 'edit') specs.set(change.owner, change.children);
-    if (change.type === 'delete') specs.delete(change.owner);
-    steps.push({ change, fault: dice.chance(0.5) ? drawFault(dice) : undefined, staysDown: dice.chance(0.5) });
+    for (const change of dice.chance(0.08) ? drawMove(dice, specs, left) : [drawChange(dice, specs)]) {
+      if (change.type === 'edit') specs.set(change.owner, change.children);
+      if (change.type === 'delete') specs.delete(change.owner);
+      // The manual promises protection only once the operator has seen an annotation or a reference that another client wrote.
+      const mustBeSeen = change.type === 'keepChild' || change.type === 'restore';
+      const fault = dice.chance(0.5) ? drawFault(dice) : undefined;
+      steps.push({ change, fault, staysDown: dice.chance(0.5) && !mustBeSeen });
+    }
   }
   return { seed, applies: dice.pick('inOrder', 'concurrently', 'despiteErrors'), steps };
+}
+
+/** `b` lists a kept child of `a`, and `a` drops it or is deleted, in either order. */
+function drawMove(dice: Dice, specs: ReadonlyMap<Owner, readonly Child[]>, count: number): readonly Change[] {
+  const child = { ...drawChild(dice), number: count, keep: true, moves: true } as const;
+  const [ofA = [], ofB = []] = owners.map((owner) => specs.get(owner));
+  const taken = { type: 'edit', owner: 'b', children: [...ofB, child] } as const;
+  const dropped = dice.pick<Change>({ type: 'edit', owner: 'a', children: ofA }, { type: 'delete', owner: 'a' });
+  return [{ type: 'edit', owner: 'a', children: [...ofA, child] }, ...dice.pick([taken, dropped], [dropped, taken])];
 }
 
 function drawChange(dice: Dice, specs: ReadonlyMap<Owner, readonly Child[]>): Change {
@@ -62,12 +81,18 @@ function drawChange(dice: Dice, specs: ReadonlyMap<Owner, readonly Child[]>): Ch
   if (present.length === 0 || dice.chance(0.35)) {
     const kept = present.filter(() => dice.chance(0.5));
     const added = Array.from({ length: dice.below(4) }, () => drawChild(dice));
-    const distinct = new Map([...kept, ...added].map((child) => [`${child.kind} ${child.number}`, child]));
+    const distinct = new Map(
+      [...kept, ...added].map((child) => [`${child.kind} ${child.number} ${child.moves}`, child]),
+    );
     return { type: 'edit', owner, children: [...distinct.values()] };
   }
-  if (dice.chance(0.2)) return { type: 'delete', owner };
+  if (dice.chance(0.3)) return { type: dice.pick('delete', 'delete', 'restore'), owner };
   if (dice.chance(0.35)) return { type: dice.pick('installCrd', 'removeCrd', 'removeCrd', 'endTerm') };
-  return { type: dice.pick('deleteChild', 'editChild', 'copy', 'copy'), owner, child: dice.pick(...present) };
+  return {
+    type: dice.pick('deleteChild', 'editChild', 'copy', 'keepChild', 'keepChild'),
+    owner,
+    child: dice.pick(...present),
+  };
 }
 
 function drawChild(dice: Dice): Child {
@@ -76,12 +101,14 @@ function drawChild(dice: Dice): Child {
     place: dice.pick('home', 'away'),
     number: dice.below(2),
     value: dice.pick('x', 'y'),
+    keep: dice.chance(0.3),
   };
 }
 
 function drawFault(dice: Dice): Fault {
   if (dice.chance(0.15)) return { type: 'down' };
-  if (dice.chance(0.35)) return { type: 'failRead', verb: dice.pick('discover', 'discover', 'list', 'get') };
+  if (dice.chance(0.2)) return { type: 'lag', kind: dice.pick(...childKinds) };
+  if (dice.chance(0.3)) return { type: 'failRead', verb: dice.pick('discover', 'discover', 'list', 'get') };
   return { type: dice.pick('crashBefore', 'crashAfter', 'rejectWrite'), write: dice.below(dice.pick(3, 9)) };
 }
 

@@ -5,7 +5,8 @@
  * - `same-as-declared`: both forms end in the same state, except for the label `k8sop.dev/part-of` and the inventory.
  * - `only-children`: the operator deletes only children that a spec has dropped.
  * - `inventory-first`: the inventory has a child's resource and namespace before the child is written.
- * - `quiet-at-rest`: a resync sends no write.
+ * - `kept-child`: the operator deletes no object that has `k8sop.dev/keep`, and leaves none to the garbage collector.
+ * - `quiet-at-rest`: a resync sends no request.
  */
 import { type KubeObject, type Logger, seededRandom, silentLogger, StatusError } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
@@ -15,8 +16,8 @@ import type { Violation } from '../../run-seeds.ts';
 import type { ModelCluster } from '../programs/model-cluster.ts';
 import { RestartingOperator } from '../restarting-operator.ts';
 import { bundleOperator, type Form } from './bundle-operator.ts';
-import { BundleWorld, summaryOf } from './bundle-world.ts';
-import type { Fault, History, Step } from './history.ts';
+import { BundleWorld, isKept, summaryOf } from './bundle-world.ts';
+import { type Fault, type History, owners, type Step } from './history.ts';
 
 /** Each round lasts longer than the backoff of a reconcile, and all together longer than that of a watch. */
 const roundMs = 3_000;
@@ -56,6 +57,7 @@ class Run implements AsyncDisposable {
   readonly #operator: RestartingOperator;
   /** Since the step began. */
   #writes: string[] = [];
+  #reads: string[] = [];
   #fault: Fault | undefined;
   #isDown = false;
 
@@ -83,9 +85,13 @@ class Run implements AsyncDisposable {
     const objects = await this.#converge();
     await this.#resync(); // may drop the entries of the children that were pruned last
     this.#writes = [];
+    this.#reads = [];
     await this.#resync();
-    if (this.#writes.length > 0) this.#violate('quiet-at-rest', this.#writes.join());
-    return objects.map((object) => comparable(object).replaceAll(world.id, 'run'));
+    const requests = [...this.#writes, ...this.#reads];
+    if (requests.length > 0) this.#violate('quiet-at-rest', requests.join());
+    return objects
+      .filter((object) => !world.mayBeKeptByHand(object))
+      .map((object) => comparable(object).replaceAll(world.id, 'run'));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -97,22 +103,26 @@ class Run implements AsyncDisposable {
     this.#options.logger.info('step', { change, fault });
     this.#writes = [];
     this.#fault = fault;
-    if (fault?.type === 'down') this.#crash();
+    if (fault?.type === 'down' || change.type === 'restore') this.#crash();
+    if (fault?.type === 'lag') this.#operator.lag(fault.kind);
     if (change.type === 'endTerm') this.#operator.endTerm();
     await this.#options.world.perform(change);
     await this.#settle();
+    await this.#objects();
     this.#fault = undefined;
-    if (this.#isDown && staysDown) return;
+    if (staysDown && (this.#isDown || fault?.type === 'lag')) return;
+    this.#operator.catchUp();
     await this.#operator.recover();
     this.#isDown = false;
-    await this.#wait(500);
+    // A child that a person has annotated may have to wait for the backoff of its owner.
+    await this.#wait(change.type === 'keepChild' || change.type === 'restore' ? roundMs : 500);
   }
 
   async #converge(): Promise<readonly KubeObject[]> {
     const { world } = this.#options;
     for (let round = 1; this.violation === undefined; round++) {
       await this.#wait(roundMs);
-      const objects = await world.objects();
+      const objects = await this.#objects();
       const difference = differenceOf(objects.map(summaryOf), world.wanted());
       if (difference === '') return objects;
       if (round === maxRounds) this.#violate('converges', difference);
@@ -121,7 +131,15 @@ class Run implements AsyncDisposable {
     return [];
   }
 
+  /** Also checks that the garbage collector would delete no kept child. */
+  async #objects(): Promise<readonly KubeObject[]> {
+    const { present, collected } = await this.#options.world.objects();
+    for (const lost of collected.filter(isKept)) this.#violate('kept-child', `collected ${summaryOf(lost)}`);
+    return present;
+  }
+
   #read(name: string, send: () => Promise<unknown>): Promise<unknown> {
+    this.#reads.push(name);
     const fails = this.#fault?.type === 'failRead' && name.startsWith(this.#fault.verb);
     return fails ? Promise.reject(new StatusError('unavailable', { code: 503, reason: 'ServiceUnavailable' })) : send();
   }
@@ -135,11 +153,21 @@ class Run implements AsyncDisposable {
     if (fault === 'rejectWrite') throw new StatusError('forbidden', { code: 403, reason: 'Forbidden' });
     if (fault === 'crashBefore') this.#crash();
     if (this.#isDown) throw new Error('crashed');
+    const kept = await this.#keptTarget(name);
     try {
-      return await send();
+      const response = await send();
+      if (kept !== undefined) this.#violate('kept-child', name);
+      return response;
     } finally {
       if (fault === 'crashAfter') this.#crash();
     }
+  }
+
+  /** The object of a delete, if it is kept. A delete that fails its precondition does no harm. */
+  async #keptTarget(write: string): Promise<KubeObject | undefined> {
+    const [verb, plural = '', keyText = ''] = write.split(' ');
+    const target = verb === 'delete' ? await this.#options.world.child(plural, parseKey(keyText)) : undefined;
+    return target !== undefined && isKept(target) ? target : undefined;
   }
 
   /** `write` is like `patch configmaps shop/a-1`. */
@@ -150,8 +178,10 @@ class Run implements AsyncDisposable {
     if (verb === 'delete' && !world.mayBeDeleted(`${plural} ${keyText}`)) this.#violate('only-children', write);
     if (form === 'byName' || verb !== 'patch' || plural === 'bundles') return;
     const key = parseKey(keyText);
-    const owner = await world.owner(key.name.charAt(0));
-    const resources = owner === undefined ? [] : readInventory(owner, { name: 'bundles.kinds.example.com' }).resources;
+    const names = key.name.startsWith('moved') ? owners : [key.name.charAt(0)];
+    const resources = (await Promise.all(names.map((name) => world.owner(name)))).flatMap((owner) =>
+      owner === undefined ? [] : readInventory(owner, { name: 'bundles.kinds.example.com' }).resources,
+    );
     const entry = formatKey({ ...key, name: '*' });
     if (!resources.some((one) => one.plural === plural && one.keys.includes(entry)))
       this.#violate('inventory-first', write);
