@@ -1,4 +1,5 @@
 /** The manual's procedures that simulated pods can show, with the commands of their pages. `e2e/cluster` and `takeover.test.ts` run the others. */
+import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { describe, expect, it, vi } from 'vitest';
@@ -14,6 +15,9 @@ const takeover = join(import.meta.dirname, '../takeover');
 const names = { 'my-operator': 'shop', webapp: 'shop', 'old-name': 'shop', uninstall: 'uninstall --yes' };
 const deploying = (excerpt: string): string => procedure('guide/deploying.md', excerpt, names);
 const operating = (excerpt: string): string => procedure('how-to/operate-replicas.md', excerpt, names);
+const sharding = (excerpt: string): string => procedure('how-to/sharding.md', excerpt);
+const shardOfDeployment = '{.metadata.namespace} {..env[?(@.name=="SHARD")].value}{"\\n"}';
+const listShards = `kubectl get deployments --all-namespaces -o jsonpath='{range .items[*]}${shardOfDeployment}{end}'`;
 const deploy = 'npx k8sop deploy --target staging';
 const createShop = `echo '{"apiVersion":"shop.example.com/v1","kind":"Shop","metadata":{"name":"shop"},"spec":{}}' | kubectl create -f -`;
 
@@ -26,6 +30,7 @@ async function openProject() {
   return {
     api,
     configure,
+    folder: project.folder,
     kubeconfig: join(project.folder, 'kubeconfig'),
     paste: (commands: string) => project.paste(commands),
     async [Symbol.asyncDispose]() {
@@ -33,6 +38,18 @@ async function openProject() {
       await api.stop();
     },
   };
+}
+
+/** A project of `k8sop new` whose election is replaced as in `sharding.md`. */
+async function openShardedProject() {
+  const t = await openProject();
+  await t.paste('npx k8sop new sites; mv sites/src sites/k8sop.config.ts .; kubectl create namespace shop');
+  await symlink(join(import.meta.dirname, '../../packages/k8sop'), join(t.folder, 'node_modules/k8sop'));
+  const module = join(t.folder, 'src/operator.ts');
+  const sharded = '.namespaceSelector(`shard=${shard}`).withLeaderElection(new LeaseElection(`sites-${shard}`));';
+  const source = (await readFile(module, 'utf8')).replace(/\.withLeaderElection\(.*/, sharded);
+  await writeFile(module, `const shard = process.env['SHARD'] ?? 'a';\n${source}`);
+  return t;
 }
 
 describe.concurrent('the commands of the manual', () => {
@@ -121,6 +138,22 @@ describe.concurrent('the commands of the manual', () => {
     await shows('kubectl get events', 'restoring a backup');
     await t.paste(resume);
     expect(await t.paste('kubectl get shop shop -o jsonpath={.metadata.annotations}')).not.toContain('paused');
+  });
+
+  it('install two shards of a project of k8sop new, and remove one', async () => {
+    await using t = await openShardedProject();
+    await t.paste(sharding('for shard in'));
+    expect(await t.paste(listShards)).toBe('sites-a a\nsites-b b\n');
+    await t.paste(`${sharding('npx k8sop uninstall').trim()} --yes`);
+    expect(await t.paste(listShards)).toBe('sites-a a\n');
+  });
+
+  it('install two shards of a project of k8sop new with Helm', async () => {
+    await using t = await openShardedProject();
+    await t.paste(`image=sites:1\n${sharding('helm install')}`);
+    expect(await t.paste(listShards)).toBe('sites-a a\nsites-b b\n');
+    const mayRenew = 'kubectl auth can-i patch leases/sites-b -n sites-b --as system:serviceaccount:sites-b:sites';
+    expect(await t.paste(mayRenew)).toBe('yes\n');
   });
 
   it("install a chart beside a predecessor's CRD, but only in the namespace of its Lease", async () => {
