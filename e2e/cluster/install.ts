@@ -38,7 +38,7 @@ export function isReady({ metadata, status }: Pod): boolean {
 }
 
 /** The only edit of the generated manifests: the pods of all concurrent scenarios must fit on one small node. */
-function withLowCpuRequest(yaml: string): string {
+export function withLowCpuRequest(yaml: string): string {
   return yaml.replaceAll(/(?<=\bcpu\W{1,6})(100|250)m\b/g, '10m');
 }
 
