@@ -92,7 +92,10 @@ export async function buildAndPush(options: ImageOptions): Promise<PushedImage> 
   }
 }
 
-/** Resolves with the name to deploy. The first push has succeeded and the digest needs no tag, so any failure, as with immutable tags, is a warning. */
+/**
+ * Resolves with the name to deploy. The first push has succeeded and the digest needs no tag, so any failure of this push is
+ * only a warning. Registries with immutable tags reject it, each in its own words.
+ */
 async function pushOwnTag(engine: string, args: readonly string[], options: ImageOptions): Promise<string> {
   const { image, signal, onWarning } = options;
   try {
