@@ -22,11 +22,13 @@ const { objects, stoppedMs } = readOptions();
 const over = endOfExperiment();
 const lines: LogLine[] = [];
 const reconciled = new Set<unknown>();
+let leaderOrdinal = 0;
 await using stage = await Stage.open({
   program: fileURLToPath(new URL('./throttled-operator.ts', import.meta.url)),
   signal: over,
   onLine: (line) => {
     lines.push(line);
+    if (line.msg === 'raft: role changed' && line['role'] === 'leader') leaderOrdinal = line.ordinal;
     if (line.msg === 'bench: reconciled') reconciled.add(line['object']);
   },
 });
@@ -39,7 +41,7 @@ report();
 
 async function throttleLeader(): Promise<void> {
   while (reconciled.size < objects && !over.aborted) {
-    const leader = await stage.awaitLeader();
+    const leader = stage.replica(leaderOrdinal);
     leader.signal('SIGSTOP');
     await sleepMs(stoppedMs);
     leader.signal('SIGCONT');
