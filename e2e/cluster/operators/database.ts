@@ -8,6 +8,7 @@
  * - `SLOW_START`: `ORDINAL:SECONDS` delays the start of that pod. `SLOW_STOP`: `SECONDS` delays the exit of every pod.
  */
 import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConfigMap } from '@k8sop/builders';
 import { customResource, LeaseElection, Operator, RaftConfig } from '@k8sop/operator';
@@ -15,7 +16,7 @@ import { Type } from 'typebox';
 
 const {
   NAME = 'database',
-  POD_NAME = '',
+  POD_NAME = hostname(),
   ELECTION,
   VALIDATE,
   FINALIZE,

@@ -9,8 +9,10 @@ import { openBusyStage, writeOfGeneration } from './busy-stage.ts';
 async function stallLeader(stage: Stage): Promise<void> {
   await writeOfGeneration(stage, 1);
   const leader = await stage.awaitLeader();
+  const report = await fetch(`${await leader.probeUrl()}/raft`); // a busy machine may have raised the timeout already
+  const { electionTimeoutMs } = (await report.json()) as { electionTimeoutMs: number };
   leader.signal('SIGSTOP');
-  await sleepMs(300); // the fault itself
+  await sleepMs(electionTimeoutMs + 100); // the fault itself
   leader.signal('SIGCONT');
 }
 
