@@ -6,6 +6,7 @@
  *     npm run demo:ha -- --once --json           the same, and stdout ends in one JSON line
  *     npm run demo:ha -- --once --rounds 5       kills, terminates and pauses five times each
  */
+import { setTimeout as sleepMs } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { endOfExperiment } from '../e2e/harness/end-of-experiment.ts';
 import type { Replica } from '../e2e/harness/replica.ts';
@@ -16,6 +17,8 @@ import { StepError, Storyteller, type Told } from '../e2e/harness/storyteller.ts
 
 const stepLimitMs = 30_000;
 const objects = 20;
+/** Repeated shorter freezes would raise the timeouts, and slow down the failovers of later rounds. */
+const frozenMs = 1_000;
 
 const options = readOptions();
 const over = endOfExperiment();
@@ -114,6 +117,7 @@ async function freeze(): Promise<Told> {
 
 async function thaw(): Promise<Told> {
   const replica = onStage().replica(absent);
+  await sleepMs(frozenMs);
   const wentOnMs = Date.now();
   const contMs = replica.signal('SIGCONT');
   const steppedDown = replica.logged(
