@@ -74,6 +74,14 @@ export function otherManagersFields(object: KubeObject, own: Applier): FieldSet[
   return entries.map((entry) => (entry.fieldsV1 ?? {}) as FieldSet);
 }
 
+/** Whether only the applies of this manager have set the node at `path`, so that an apply which omits it removes it. */
+export function isOnlyApplierOf(object: KubeObject, path: readonly string[], by: Applier): boolean {
+  const owners = (object.metadata.managedFields ?? []).filter(
+    ({ fieldsV1 }) => path.reduce((node, name) => node?.[name], fieldsV1 as FieldSet | undefined) !== undefined,
+  );
+  return owners.length > 0 && owners.every((entry) => isApplyOf(entry, by));
+}
+
 /** The other managers that have set something besides the metadata and the status. */
 export function contentManagers(object: KubeObject, own: { readonly fieldManager: string }): readonly string[] {
   const hasContent = ({ fieldsV1 }: ManagedFieldsEntry): boolean =>

@@ -7,7 +7,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf } from '../../object/object-key.ts';
 import { controllerRef } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { applyEntry } from '../../write/field-set.ts';
+import { isOnlyApplierOf } from '../../write/field-set.ts';
 import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { Parent } from './child-deletion.ts';
@@ -64,7 +64,6 @@ export class ChildClaim {
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
     // its successor.
     await existence.confirm();
-    await this.#replaceRestoredReference(kind, present);
     return claim;
   }
 
@@ -82,13 +81,15 @@ export class ChildClaim {
     return accessTo(present, actor);
   }
 
-  /** An apply removes only references that its own manager wrote, and an object can have only one controller reference. */
-  async #replaceRestoredReference(kind: ResourceKind, present: KubeObject): Promise<void> {
+  /** Before a takeover. An apply removes only references that its own manager wrote, and an object can have only one controller reference. */
+  async replaceRestoredReference(kind: ResourceKind, present: KubeObject): Promise<void> {
     const { spec, writer } = this.#ports;
     const { owner, write } = this.#parent;
     const { ownerReferences = [], resourceVersion, namespace } = present.metadata;
     const at = ownerReferences.findIndex(({ controller }) => controller === true);
-    if (at < 0 || !canReference(owner, namespace) || applyEntry(present, spec) !== undefined) return;
+    if (at < 0 || !canReference(owner, namespace)) return;
+    const path = ['f:metadata', 'f:ownerReferences', `k:${JSON.stringify({ uid: ownerReferences[at]?.uid })}`];
+    if (isOnlyApplierOf(present, path, spec)) return;
     const operations = [
       { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },
       { op: 'replace', path: `/metadata/ownerReferences/${at}`, value: controllerRef(owner) },

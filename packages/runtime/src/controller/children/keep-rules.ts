@@ -11,7 +11,7 @@
  */
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import { RuntimeError } from '../../errors.ts';
-import type { KubeObject, ManagedFieldsEntry, OwnerReference } from '../../object/kube-object.ts';
+import type { KubeObject, OwnerReference } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
 import {
   childLabel,
@@ -24,7 +24,7 @@ import {
   refersToKind,
 } from '../../object/owner-ref.ts';
 import { groupOf, type KindName, type ResourceKind, resourceName } from '../../object/resource-kind.ts';
-import { applyEntry, type FieldSet } from '../../write/field-set.ts';
+import { isOnlyApplierOf } from '../../write/field-set.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { metadataPatch } from './metadata-patch.ts';
 
@@ -49,12 +49,7 @@ export function isKeptAfter(
     throw new RuntimeError('OPTION_INVALID', `${problem}; write the string "true" or "false"`);
   }
   if (live === undefined || !isKept(live)) return false;
-  const [first, ...others] = (live.metadata.managedFields ?? []).filter(ownsAnnotation);
-  return first === undefined || others.length > 0 || first !== applyEntry(live, spec);
-}
-
-function ownsAnnotation({ fieldsV1 }: ManagedFieldsEntry): boolean {
-  return (fieldsV1 as FieldSet | undefined)?.['f:metadata']?.['f:annotations']?.[`f:${keepAnnotation}`] !== undefined;
+  return !isOnlyApplierOf(live, ['f:metadata', 'f:annotations', `f:${keepAnnotation}`], spec);
 }
 
 /** Why `child` is released instead of deleted; undefined if it is deleted. */

@@ -117,9 +117,11 @@ export class ObjectApplier {
       if (present?.metadata.uid !== existing?.metadata.uid) takeover = undefined;
       else if (existing !== undefined) formerChildren.note(existing); // the cache is behind
       existing = present;
-      takeover = (await claim.admit(kind, present, actor)) ?? takeover;
+      const taken = await claim.admit(kind, present, actor);
+      takeover = taken ?? takeover;
       if (keeps) await kept.keepContainersOf(kind, desired);
       await inventory?.add(kind, key);
+      if (taken !== undefined && present !== undefined) await claim.replaceRestoredReference(kind, present);
     };
     const forces = { isOwn: (present: KubeObject): boolean => isOwn(present, actor) };
     let object: KubeObject;

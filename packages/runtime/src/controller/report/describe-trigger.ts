@@ -15,7 +15,10 @@ export function describeTrigger(trigger: Trigger, key: string, hasNewSpec: boole
       return 'it was deleted';
     case 'owned':
     case 'watched':
-      return trigger.kind === undefined ? 'a source enqueued it' : `${titleOf(trigger, key)} changed`;
+      if (trigger.kind === undefined) return 'a source enqueued it';
+      return trigger.name === undefined
+        ? `the watch of ${trigger.kind} started or ended`
+        : `${titleOf(trigger, key)} changed`;
     case 'requeue':
       return 'a requeue was due';
     case 'retry':
