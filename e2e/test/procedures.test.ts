@@ -113,6 +113,14 @@ describe.concurrent('the commands of the manual', () => {
     expect(await t.paste(deploy)).toMatch(/^ready +3 of 3/m);
   });
 
+  it('install a chart again in another namespace after helm uninstall has kept its CRD', async () => {
+    await using t = await openProject();
+    await t.paste('npx k8sop manifests --helm chart; helm install shop chart --namespace shop --create-namespace');
+    await t.paste('helm uninstall shop --namespace shop');
+    await t.paste(deploying('--take-ownership'));
+    expect(await t.paste('kubectl rollout status deployment shop --namespace rescue')).toContain('rolled out');
+  });
+
   it('plan from the output of kubectl, with a warning for a rounded integer', async () => {
     await using t = await openProject();
     await t.paste('kubectl create deployment web --image web:1');

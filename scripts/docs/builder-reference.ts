@@ -43,9 +43,10 @@ export function builderReference(): string {
   );
   return [
     '# Builders\n',
+    '<!-- npm run fix generates this page from the sources. -->\n',
     'Import builders from `k8sop/builders` or from [`@k8sop/builders`](../../packages/builders/README.md). Every method returns a new\n' +
       'builder, and `undefined` as an argument makes the call a no-op. `.set()`, `.edit()`, `.merge()` and `.patch()` reach the fields that\n' +
-      'have no method. `npm run fix` generates this page from the sources.\n',
+      'have no method.\n',
     `${names.map(link).join(',\n')}\n`,
     ...builders.map((builder) => section(builder, names)),
     '## Shared methods\n',

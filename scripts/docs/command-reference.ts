@@ -40,7 +40,7 @@ export function commandReference(): string {
     .map((text) => ({ name: /k8sop\S*( [a-z]+\b)?/.exec(text)?.[0] ?? '', text }))
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, text }) => `## \`${name}\`\n\n\`\`\`text\n${text}\n\`\`\`\n`);
-  return `# Commands\n\nEach command prints this text for \`--help\`. \`npm run fix\` generates this page from the sources.\n\n${sections.join('\n')}`;
+  return `# Commands\n\n<!-- npm run fix generates this page from the sources. -->\n\nEach command prints this text for \`--help\`.\n\n${sections.join('\n')}`;
 }
 
 if (process.argv[1] === import.meta.filename && process.argv.includes('--write')) {

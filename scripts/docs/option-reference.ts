@@ -137,7 +137,7 @@ export function optionReference(): string {
     const rows = options.map((option) => `| \`${option.name}\` | ${option.standard} | ${option.meaning} |`);
     return `## ${title}\n\n${text}\n\n| Option | Default | Meaning |\n| --- | --- | --- |\n${rows.join('\n')}\n`;
   });
-  return `# Options\n\nDurations are strings such as \`'30s'\` or \`'5m'\`. \`npm run fix\` generates this page from the sources.\n\n${tables.join('\n')}`;
+  return `# Options\n\n<!-- npm run fix generates this page from the sources. -->\n\nDurations are strings such as \`'30s'\` or \`'5m'\`.\n\n${tables.join('\n')}`;
 }
 
 if (process.argv[1] === import.meta.filename && process.argv.includes('--write')) {

@@ -123,6 +123,17 @@ export const recoveryCases: readonly RecoveryCase[] = [
       { pages: ['c'], public: true },
     ),
   },
+  {
+    file: patterns,
+    marker: 'volumeClaimTemplate',
+    operator: 'stores',
+    options: workloads,
+    async scenario(t, declared) {
+      const standard = { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name: 'standard' } };
+      await t.apply({ ...standard, allowVolumeExpansion: true } as KubeObject);
+      await edits('Store', { gigabytes: 1 }, { gigabytes: 2 })(t, declared);
+    },
+  },
   { file: patterns, marker: 'randomUUID', scenario: edits('Database', {}) },
   {
     file: children,
@@ -143,6 +154,7 @@ export const recoveryCases: readonly RecoveryCase[] = [
       await t.untilGone(Database, 'main');
     },
   },
+  { file: 'docs/concepts/reconciling.md', marker: 'const right', operator: 'right', scenario: edits('Team', {}) },
   { file: 'docs/guide/testing.md', marker: 'new Operator(Check)', scenario: edits('Check', {}) },
   {
     file: 'docs/guide/changing-a-kind.md',

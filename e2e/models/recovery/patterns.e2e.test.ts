@@ -9,7 +9,7 @@ const program = fileURLToPath(new URL('./main.ts', import.meta.url));
 
 // Invariant `samples-recover`.
 it.each([
-  ['patterns.md', 5],
+  ['patterns.md', 6],
   ['run-time-kinds.md', 4],
 ])(
   'the operators of %s pass checkRecovery',

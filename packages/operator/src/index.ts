@@ -70,6 +70,7 @@ export {
   Predicate,
   type ReadonlyObject,
   type ReadOptions,
+  type Stored,
   RequeueError,
   type UntypedObject,
   type RequeueOptions,
