@@ -35,6 +35,7 @@ try {
     },
   );
   for (const file of guide) await checkWidth(page, file);
+  for (const file of ['index.md', 'docs/reference/context.md']) await photograph(page, file);
   for (const picture of pictures) {
     await checkLabels(page, picture);
     await checkThemes(page, picture);
@@ -67,6 +68,13 @@ async function checkWidth(page, file) {
   for (const { hidden, longest } of found) {
     if (hidden > 0) problems.push(`${file}: ${hidden} px of a code block are cut off; break this line: ${longest}`);
   }
+}
+
+/** The first two screens of a page, for a person to look at. */
+async function photograph(page, file) {
+  await open(page, file);
+  const path = join(root, 'results/site', basename(file).replace('.md', '.png'));
+  await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1800 } });
 }
 
 async function checkLabels(page, picture) {

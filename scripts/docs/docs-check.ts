@@ -7,6 +7,8 @@
  * - a `ts nocheck REASON` block states why it is not checked;
  * - relative links and their anchors resolve.
  *
+ * Each figure in the README's section "Figures" must also stand in docs/performance.md.
+ *
  * Exit 0 when all hold, 1 with one line per problem. Writes only below ignored `.docs/` folders, which it removes.
  */
 import { spawnSync } from 'node:child_process';
@@ -38,6 +40,7 @@ for (const file of files) {
   for (const block of codeBlocks(markdown)) inspect(file, block);
   checkLinks(file, markdown);
 }
+checkFigures();
 try {
   typecheck();
   for (const snippet of snippets) if (snippet.run) execute(snippet);
@@ -117,6 +120,23 @@ function execute({ at, path }: Snippet): void {
     timeout: runLimitMs,
   });
   if (run.status !== 0) problems.push(`${at}: does not run: ${(run.stderr || String(run.error)).trim()}`);
+}
+
+function checkFigures(): void {
+  const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+  const section =
+    read('README.md')
+      .split(/^## /m)
+      .find((text) => text.startsWith('Figures')) ?? '';
+  const measured = new Set(figures(read('docs/performance.md')));
+  if (figures(section).length === 0) problems.push('README.md: the section "Figures" has no figure to check');
+  for (const figure of figures(section).filter((one) => !measured.has(one)))
+    problems.push(`README.md: docs/performance.md does not have the figure ${figure}`);
+}
+
+/** The times and sizes in a text, such as `19.3 s`. */
+function figures(text: string): readonly string[] {
+  return text.replaceAll(/\s+/g, ' ').match(/\d[\d.,]* (?:ms|s|[kMG]B)\b/g) ?? [];
 }
 
 function checkLinks(file: string, markdown: string): void {

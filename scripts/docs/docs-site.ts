@@ -71,9 +71,16 @@ function withSiteLinks(file: string, markdown: string, onLink?: (target: string)
   });
 }
 
-/** The README's first screen, below its first sentence and three links. */
+/** The README's first sentence and three links, its list "What you get" as tiles, and then the rest of its first screen. */
 function writeFrontPage(): void {
-  const [screen = ''] = withSiteLinks('README.md', markdownOf('README.md')).split(/^## /m);
+  const [screen = '', list = ''] = withSiteLinks('README.md', markdownOf('README.md')).split(/^## /m);
+  const features = [...list.matchAll(/^- \[(.+?)\]\((.+?)\.md\) (.+)/gm)].map(([, title, link, rest]) => ({
+    title,
+    link,
+    details: `${title} ${rest}`,
+  }));
+  if (features.length === 0)
+    throw new Error('README.md: the first section must list the features, each with a link first');
   const [, sentence = '', ...rest] = screen.split('\n\n');
   const actions = [
     { text: 'Start', link: '/docs/guide/first-operator', theme: 'brand' },
@@ -81,7 +88,7 @@ function writeFrontPage(): void {
     { text: 'Reference', link: '/api/k8sop/classes/Operator', theme: 'alt' },
   ];
   const hero = { name: 'k8sop', tagline: sentence.replaceAll('`', ''), actions };
-  write('index.md', `---\n${JSON.stringify({ layout: 'home', hero })}\n---\n\n${rest.join('\n\n')}`);
+  write('index.md', `---\n${JSON.stringify({ layout: 'home', hero, features })}\n---\n\n${rest.join('\n\n')}`);
 }
 
 /** Adds each method's docstring and signature to the group whose line `Methods:` names it. */
