@@ -91,8 +91,14 @@ it.for([
 
   const { err } = (await log.logged(isError)) as { err?: { code: string; message: string } };
   expect(err).toMatchObject({ code, message: expect.stringContaining('kubectl replace') });
-  const command = new RegExp(`kubectl patch configmaps/a -n ${namespace} --type=merge -p '(.*)'`);
+  const command = new RegExp(
+    `kubectl patch configmaps/a -n ${namespace} --field-manager=(\\S+) --type=merge -p '(.*)'`,
+  );
+  const [, manager, patch] = Array.from(command.exec(String(err?.message)) as string[]);
   await using api = clientOf(t);
-  await api.patch(pathOf(namespace), JSON.parse(String(command.exec(String(err?.message))?.[1])), 'merge');
+  await api.patch(`${pathOf(namespace)}?fieldManager=${manager}`, JSON.parse(String(patch)), 'merge');
   expect((await t.until(ConfigMap, 'a', isRepaired, { namespace })).metadata.uid).toBe(uid);
+  await t.idle();
+  const { managedFields } = (await t.until(ConfigMap, 'a', undefined, { namespace })).metadata;
+  expect(managedFields?.map((entry) => entry.manager)).not.toContain(manager);
 });

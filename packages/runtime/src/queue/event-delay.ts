@@ -49,7 +49,7 @@ export function delayUntil(untilMs: number): EventDelay {
   return { othersUntilMs: untilMs, ownUntilMs: 0, fights: new Map() };
 }
 
-/** The state after a restoration. `longest`: the restored object with the longest fight, undefined if each was restored for the first time. */
+/** The state after a restoration. `longest`: the object whose fight has got the longest new delay, if any. */
 export function afterRestoring(
   before: EventDelay | undefined,
   { objects, own }: Restoration,
@@ -58,15 +58,19 @@ export function afterRestoring(
   const fights = new Map([...(before?.fights ?? [])].filter(([, { untilMs }]) => nowMs < untilMs + undoneSoonMs));
   let longest: LongestFight | undefined;
   let ownUntilMs = 0;
+  let othersUntilMs = nowMs;
   for (const object of new Set(objects)) {
-    const rounds = (fights.get(object)?.rounds ?? -1) + 1;
+    const last = fights.get(object);
+    // Another object's event has started this reconcile, so it is no new round.
+    const isEarly = last !== undefined && last.rounds > 0 && nowMs < last.untilMs;
+    const rounds = (last?.rounds ?? -1) + 1;
     const delayMs = Math.min(capMs, baseBackoffMs * 2 ** Math.min(rounds, 40));
-    fights.set(object, { untilMs: nowMs + delayMs, rounds });
-    if (rounds === 0) continue;
-    if (object === own) ownUntilMs = nowMs + delayMs;
-    if (delayMs >= (longest?.delayMs ?? 0)) longest = { object, delayMs };
+    const fight = isEarly ? last : { untilMs: nowMs + delayMs, rounds };
+    fights.set(object, fight);
+    othersUntilMs = Math.max(othersUntilMs, Math.min(fight.untilMs, nowMs + briefDelayMs));
+    if (rounds > 0 && object === own) ownUntilMs = fight.untilMs;
+    if (rounds > 0 && !isEarly && delayMs >= (longest?.delayMs ?? 0)) longest = { object, delayMs };
   }
-  const othersUntilMs = nowMs + Math.min(longest?.delayMs ?? baseBackoffMs, capMs, briefDelayMs);
   return { eventDelay: { othersUntilMs, ownUntilMs, fights }, longest };
 }
 

@@ -87,13 +87,27 @@ describe('another client that reverts what a reconcile restores', () => {
     const { clock, queue } = queueOf();
     queue.add('a', { trigger: event });
     drain(queue);
-    for (let round = 0; round < 6; round++) queue.restored('a', { objects: ['Deployment x', 'Deployment y'] });
+    for (let round = 0; round < 6; round++) {
+      clock.advance(4_000);
+      queue.restored('a', { objects: ['Deployment x', 'Deployment y'] });
+    }
     queue.done('a', again);
     queue.add('a', { trigger: { ...child, name } });
     clock.advance(6_399);
     expect(drain(queue)).toEqual([]);
     clock.advance(1);
     expect(keysOf(drain(queue))).toEqual(['a']);
+  });
+
+  it('does not count a reconcile that another object has started during the delay as a round', () => {
+    const { clock, queue } = queueOf();
+    queue.add('a', { trigger: event });
+    const delays: unknown[] = [];
+    for (let second = 0; second < 8; second++) {
+      delays.push(queue.restored('a', { objects: ['Deployment x'] })?.delayMs);
+      clock.advance(1_000);
+    }
+    expect(delays.filter(Boolean)).toEqual([400, 800, 1_600, 3_200]);
   });
 
   it('delays the requeues that a handler returns just as long', () => {

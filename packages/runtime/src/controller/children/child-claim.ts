@@ -58,7 +58,7 @@ export class ChildClaim {
     }
     const { holder, claim, write } = await this.#access(present, actor);
     if (holder !== undefined) throw ownerTaken(present, holder, write);
-    if (claim === undefined) throw adoptionRejected({ kind, present, owner });
+    if (claim === undefined) throw adoptionRejected({ kind, present, owner, fieldManager: actor.spec.fieldManager });
     if (claim === 'orphaned') throw new OrphanedChild();
     if (claim === 'owned') return undefined;
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to

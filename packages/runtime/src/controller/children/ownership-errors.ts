@@ -6,6 +6,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
 import { controllerRef, isKept, keepAnnotation, ownerUidLabel } from '../../object/owner-ref.ts';
 import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
+import { derivedManager } from '../../write/field-set.ts';
 import { canReference, type Holder } from './child-ownership.ts';
 import { isReleased } from './object-access.ts';
 
@@ -14,6 +15,7 @@ interface Claim {
   readonly kind: ResourceKind;
   readonly present: KubeObject;
   readonly owner: KubeObject;
+  readonly fieldManager: string;
 }
 
 export function ownerTaken(present: KubeObject, holder: Holder, mayWrite: boolean): RuntimeError {
@@ -58,7 +60,8 @@ export function notReplaced(rejection: unknown): unknown {
   return new StatusError(`${rejection.message}; ${fix}`, rejection as StatusErrorOptions);
 }
 
-function lostOwnerHint({ kind, present, owner }: Claim): string {
+/** The command uses the field manager of a content patch, whose entry the next apply removes. Any other would keep the owner in place. */
+function lostOwnerHint({ kind, present, owner, fieldManager }: Claim): string {
   const { name = '', namespace, ownerReferences = [] } = present.metadata;
   const metadata = canReference(owner, namespace)
     ? { ownerReferences: [...ownerReferences.filter(({ controller }) => controller !== true), controllerRef(owner)] }
@@ -69,6 +72,7 @@ function lostOwnerHint({ kind, present, owner }: Claim): string {
     'patch',
     `${resourceName(kind)}/${name}`,
     ...place,
+    `--field-manager=${derivedManager(fieldManager, 'apply')}`,
     '--type=merge',
     '-p',
     JSON.stringify({ metadata }),

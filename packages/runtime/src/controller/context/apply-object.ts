@@ -138,7 +138,12 @@ export class ObjectApplier {
       if (rejection instanceof KeptByHand) return this.#applyChild(target, options, true);
       if (rejection instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
       if (takeover === 'adopted' && existing !== undefined && isRuntimeError(rejection, 'APPLY_CONFLICT'))
-        throw adoptionConflict(rejection, { kind, present: existing, owner: this.#object });
+        throw adoptionConflict(rejection, {
+          kind,
+          present: existing,
+          owner: this.#object,
+          fieldManager: spec.fieldManager,
+        });
       if (keeps || (existing !== undefined && isKept(existing))) {
         throw onImmutable !== 'fail' && existing !== undefined ? notReplaced(rejection) : rejection;
       }
