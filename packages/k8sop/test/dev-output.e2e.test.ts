@@ -17,6 +17,7 @@ const files = {
     import { greeting } from './greeting.ts';
     const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });
     export const operator = new Operator(Site).owns(Deployment).uses(Secret, ['get']).validate(() => undefined)
+      .watches(Secret, (_, cache) => cache.list(Site))
       .reconcile(async (ctx) => {
         const { data } = await ctx.get(Secret, 'login');
         const url = 'db://' + atob(data.password) + '@one';
@@ -62,6 +63,10 @@ it('shows admissions, masked values, type errors, removed samples and a loop, an
   await dev.prints(/ {2}Deployment shop +env GREETING: hello → welcome \(restarts pods\)/);
   await dev.prints(/type errors:\n {2}src\/greeting\.ts.*not assignable to type 'number'/);
   expect(await attachDebugger(port)).toContain('operate src/operator.ts');
+
+  await dev.save('src/greeting.ts', 'number', 'string');
+  await dev.prints(/the type errors are fixed/);
+  await dev.prints(/default\/shop reconciled/);
 
   await dev.save('samples/login.yaml', 's3cr3t-one', 's3cr3t-two');
   await dev.prints(/env URL changed/);

@@ -366,7 +366,6 @@ describe('the installed package k8sop', () => {
       await dev.prints(/type errors:\n {2}src\/operator\.ts.*Property 'typo' does not exist/);
       await dev.save('src/operator.ts', 'spec.typo;', 'spec;');
       await dev.prints(/default\/shop reconciled in \d+ ms, because the controller started/);
-      await dev.prints(/the type errors are fixed/);
 
       expect(await dev.interrupt()).toEqual([0, null]);
       expect(dev.output).not.toContain('manager stops');
