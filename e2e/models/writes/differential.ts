@@ -161,7 +161,10 @@ class Pair {
     };
     const write = await this.#watched(() => this.#site.reconcile(this.#owner, handler));
     await this.#copyToTwin();
-    return oneWrite(write) ?? sameAsPlain(write, write.before) ?? this.#rest(handler);
+    // An entry that stays owns the empty list that its patch has left, so this write may remove that omitted list.
+    const comparable = this.#specChanger === undefined ? (content: unknown) => content : withoutEmptyLists;
+    const change = sameAsPlain({ ...write, after: comparable(write.after) }, comparable(write.before));
+    return oneWrite(write) ?? change ?? this.#rest(handler);
   }
 
   async #rest(handler: Handler): Promise<Violation | undefined> {
@@ -286,6 +289,12 @@ function isApplier(entry: { readonly manager: string }): boolean {
 
 function isContentPatch(entry: { readonly manager: string }): boolean {
   return entry.manager === `${manager}/apply`;
+}
+
+function withoutEmptyLists(content: unknown): unknown {
+  return JSON.parse(JSON.stringify(content), (_, value) =>
+    Array.isArray(value) && value.length === 0 ? undefined : value,
+  );
 }
 
 function hasNullLimits(object: object): boolean {

@@ -222,7 +222,10 @@ export function generateHistory(seed: number): History {
   const other = (): Step => of.edit(dice);
   while (steps.length < 10) steps.push(dice.pick(apply, apply, apply, apply, again, other, other, patch)());
   const specChanger = subject === 'status' ? formsDice.pick(undefined, undefined, 'default', 'mutator') : undefined;
-  return { subject, specChanger, steps };
+  if (specChanger === undefined) return { subject, steps };
+  // Only an earlier process can have left a field. This one gives up the entry's removal in its first write, and trusts its own record.
+  const later = steps.slice(1).map((step) => (step.type === 'apply' ? { ...step, leftover: undefined } : step));
+  return { subject, specChanger, steps: [...steps.slice(0, 1), ...later] };
 }
 
 /** Histories with one step less. The first step creates the object. */
