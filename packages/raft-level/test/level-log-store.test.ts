@@ -560,6 +560,7 @@ describe('writes', () => {
     { why: 'a decreasing term', batch: { truncateFrom: 0, entries: [entry(4, 2), entry(5, 1)], commit: 0 } },
     { why: 'an entry that is there already', batch: { truncateFrom: 0, entries: [entry(3, 1)], commit: 0 } },
     { why: 'a truncation beyond the end', batch: { truncateFrom: 9, entries: [], commit: 0 } },
+    { why: 'a gap before `truncateFrom`', batch: { truncateFrom: 5, entries: [entry(5, 1)], commit: 0 } },
   ])('reject $why and write nothing', async ({ batch }) => {
     await using store = await openStore(newDirectory());
     await fill(store, 3);
