@@ -105,6 +105,23 @@ describe.for([
     await t.until(ConfigMap, 'data', isReferenced);
   });
 
+  it('leaves no owner label on a child that was released, reclaimed, and is then no longer kept', async () => {
+    await using t = await testOperator(operator, options);
+    await t.apply(bundle('a', [map('data', { labels: { tier: 'db' } })]));
+    await t.until(ConfigMap, 'data');
+    await t.apply({ ...bundle('a', []), metadata: { name: 'a', annotations: { 'k8sop.dev/paused': 'true' } } });
+    await t.idle();
+    await edit(t, 'data', keep);
+    await t.apply(bundle('a', []));
+    await t.until(ConfigMap, 'data', isReleased);
+    await t.apply(bundle('a', [map('data', { labels: { tier: 'db' } })]));
+    await t.until(ConfigMap, 'data', isDetached);
+    await edit(t, 'data', { annotations: { 'k8sop.dev/keep': null } });
+    await t.until(ConfigMap, 'data', isReferenced);
+    await t.idle();
+    expect((await t.get(ConfigMap, 'data'))?.metadata.labels?.['k8sop.dev/child']).toBeUndefined();
+  });
+
   it('deletes a child again once its manifest has dropped the annotation', async () => {
     await using t = await testOperator(operator, options);
     await t.apply(bundle('a', [map('data', keep)]));
@@ -179,11 +196,13 @@ describe.for([
     expect(await t.until(ConfigMap, 'data', (child) => ownerUidOf(child) === next.metadata.uid)).toBeDefined();
   });
 
-  it('rejects a misspelled value, and never replaces a kept child for onImmutable', async () => {
+  it('rejects any other value than "true", and never replaces a kept child for onImmutable', async () => {
     const replacing = operator.reconcile((ctx) => applyAll(ctx, { onImmutable: 'replace' }));
     await using t = await testOperator(replacing, options);
     await t.apply(bundle('typo', [map('typo', { annotations: { 'k8sop.dev/keep': 'yes' } })]));
     await untilEvent(t, 'write the string');
+    await t.apply(bundle('off', [map('off', { annotations: { 'k8sop.dev/keep': 'false' } })]));
+    await untilEvent(t, 'ConfigMap default/off is');
     await t.apply(bundle('a', [{ ...map('data', keep), immutable: true, data: { a: '1' } }]));
     await t.until(ConfigMap, 'data');
     await t.apply(bundle('a', [{ ...map('data'), immutable: true, data: { a: '2' } }]));

@@ -35,7 +35,7 @@ const permanentNamespaces = ['default', 'kube-system', 'kube-public'];
 
 /**
  * Whether a child is kept once `manifest` has been applied to `live`. The apply removes an annotation that only an earlier manifest has set.
- * @throws RuntimeError `OPTION_INVALID` for a misspelled value, which would protect nothing.
+ * @throws RuntimeError `OPTION_INVALID` for any other value than "true". It would protect nothing, and overwrite a "true" that someone else has set.
  */
 export function isKeptAfter(
   manifest: KubeObject,
@@ -43,10 +43,10 @@ export function isKeptAfter(
   spec: Pick<ControllerSpec, 'fieldManager'>,
 ): boolean {
   const value = manifest.metadata.annotations?.[keepAnnotation];
-  if (value === 'true' || value === 'false') return value === 'true';
+  if (value === 'true') return true;
   if (value !== undefined) {
     const problem = `the annotation ${keepAnnotation} of ${manifest.kind} ${keyTextOf(manifest)} is ${JSON.stringify(value)}`;
-    throw new RuntimeError('OPTION_INVALID', `${problem}; write the string "true" or "false"`);
+    throw new RuntimeError('OPTION_INVALID', `${problem}; write the string "true", or omit the annotation`);
   }
   if (live === undefined || !isKept(live)) return false;
   return !isOnlyApplierOf(live, ['f:metadata', 'f:annotations', `f:${keepAnnotation}`], spec);

@@ -7,7 +7,7 @@
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
-import { isKept, keepAnnotation, labelledOwnerUid, qualifiedName } from '../../object/owner-ref.ts';
+import { hasOwnChildLabel, isKept, keepAnnotation, labelledOwnerUid, qualifiedName } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
@@ -70,10 +70,8 @@ export class KeptChildren {
     const { seen } = child;
     const { owner } = this.#parent;
     if (isKept(seen)) return (await this.#detach(child)) ?? seen;
-    const hasStrayLabels =
-      !wasAppliedAsKept &&
-      canReference(owner, seen.metadata.namespace) &&
-      labelledOwnerUid(seen) === owner.metadata.uid;
+    const isLabelled = hasOwnChildLabel(seen) || labelledOwnerUid(seen) === owner.metadata.uid;
+    const hasStrayLabels = isLabelled && !wasAppliedAsKept && canReference(owner, seen.metadata.namespace);
     if (!hasStrayLabels) return seen;
     return (await this.#patch(child, (live) => (isKept(live) ? undefined : unlabellingPatch(live)))) ?? seen;
   }
