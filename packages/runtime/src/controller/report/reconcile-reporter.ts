@@ -37,7 +37,8 @@ export interface ReportWithValues {
 /** Publishes each `ReportWithValues`, and the webhooks' verdicts. It is internal, because the values may be secrets. */
 export const devChannelName = 'k8sop:dev';
 const devChannel = channel(devChannelName);
-const loopRemedy = 'apply the same value for the same spec; keep a time or a random value in the status or in a Secret';
+const loopRemedy =
+  'apply the same value for the same spec; create a time or a random value once, and store it in the status or in a Secret';
 
 export interface ReconcileReporterPorts {
   readonly spec: ControllerSpec;
