@@ -40,10 +40,8 @@ async function remove(t: OperatorTest, name: string, kind: AnyKind = Bundle): Pr
   await t.idle();
 }
 
-const named = [ConfigMap, Namespace, CustomResourceDefinition, { ...Gadget, crd: undefined }] as [
-  AnyKind,
-  ...AnyKind[],
-];
+const foreignGadget = { ...Gadget, crd: undefined };
+const named: [AnyKind, ...AnyKind[]] = [ConfigMap, Namespace, CustomResourceDefinition, foreignGadget];
 const groups = kindsIn('', 'apiextensions.k8s.io', 'gadgets.example.com');
 
 describe.for([

@@ -78,5 +78,6 @@ function lostOwnerHint({ kind, present, owner, fieldManager }: Claim): string {
     JSON.stringify({ metadata }),
   ];
   const cause = `If it was a child of this ${owner.kind}, kubectl replace has probably removed its owner`;
-  return `${cause}; this restores the owner and keeps the object: ${words.map(shellWord).join(' ')}`;
+  // A shell comment ends the command, because a log line and an event append the error's cause.
+  return `${cause}; run: ${words.map(shellWord).join(' ')} # restores the owner and keeps the object`;
 }
