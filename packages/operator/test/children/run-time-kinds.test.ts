@@ -174,15 +174,18 @@ describe('an unknown kind that the handler catches from ctx.kindOf', () => {
       await ctx.prune(allowed);
     });
 
-  it('spares the children of its API group, and no others', async () => {
-    await using t = await testOperator(tolerant('gadgets.example.com/v9'), options);
-    await t.apply(bundle('a', [gadget('one'), map('old')]));
-    await t.until(ConfigMap, 'old');
-    await t.apply(bundle('a', []));
-    await t.untilGone(ConfigMap, 'old');
-    await t.idle();
-    expect(await t.get(Gadget, 'one')).toBeDefined();
-  });
+  it.for(['gadgets.example.com/v9', 'gadgets.example.org/v1'])(
+    'in %s spares the children that it may mean, and no others',
+    async (apiVersion) => {
+      await using t = await testOperator(tolerant(apiVersion), options);
+      await t.apply(bundle('a', [gadget('one'), map('old')]));
+      await t.until(ConfigMap, 'old');
+      await t.apply(bundle('a', []));
+      await t.untilGone(ConfigMap, 'old');
+      await t.idle();
+      expect(await t.get(Gadget, 'one')).toBeDefined();
+    },
+  );
 
   it('differs from a failed discovery, which stops all pruning', async () => {
     await using t = await testOperator(tolerant('gadgets.example.com/v9'), options);

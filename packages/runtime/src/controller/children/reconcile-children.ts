@@ -36,8 +36,8 @@ export class ReconcileChildren {
   readonly #applied = new AppliedManifests();
   /** The error of a manifest or reference that could not be resolved: a prune cannot know which child to spare for it. */
   #unresolved: { readonly error: unknown } | undefined;
-  /** The API groups in which `ctx.kindOf` has missed a kind. A child there may only have changed its version, so a prune spares it. */
-  readonly #sparedGroups = new Set<string>();
+  /** The references that `ctx.kindOf` has missed. Any part of one may be wrong, so a prune spares the children of its API group and of its kind. */
+  readonly #unknown: KindName[] = [];
   /** The applies so far, if they may wait for discovery. Never rejects. */
   #applies: Promise<unknown> | undefined;
 
@@ -63,7 +63,7 @@ export class ReconcileChildren {
       return await this.#resolver.resolve(reference);
     } catch (error) {
       if (!isRuntimeError(error, 'KIND_UNKNOWN')) throw this.#blockPruning(error);
-      this.#sparedGroups.add(groupOf(reference.apiVersion));
+      this.#unknown.push(reference);
       throw error;
     }
   }
@@ -172,7 +172,9 @@ export class ReconcileChildren {
   }
 
   #isUnwanted(child: KubeObject): boolean {
-    if (this.#applied.has(child) || this.#sparedGroups.has(groupOf(child.apiVersion))) return false;
+    const mayMean = ({ apiVersion, kind }: KindName): boolean =>
+      kind === child.kind || groupOf(apiVersion) === groupOf(child.apiVersion);
+    if (this.#applied.has(child) || this.#unknown.some(mayMean)) return false;
     return isPrunable(this.#environment, this.#reconcile, child);
   }
 
