@@ -76,6 +76,18 @@ describe('the output of k8sop dev', () => {
     expect(printedFields(fields, mask)).toEqual(['env A changed', 'env B: none → db://***@db']);
   });
 
+  it('masks a value that the operator has cut out of a Secret', () => {
+    const mask = new ValueMask();
+    const data = { '.env': btoa('DATABASE=db://admin:hunter2hunter2@db') };
+    mask.addStored({ apiVersion: 'v1', kind: 'Secret', metadata: {}, data } as never);
+    const added = {
+      path: 'spec.template.spec.containers[app].env[DATABASE]',
+      after: { name: 'DATABASE', value: 'hunter2hunter2' },
+    };
+    const fields = [variable('A', 'admin', 'hunter2hunter2'), added];
+    expect(printedFields(fields, mask)).toEqual(['env A: admin → ***', 'env DATABASE added: ***']);
+  });
+
   it('hides an old value that comes from a sample, and shows one that the operator has written', () => {
     const mask = new ValueMask();
     mask.addSample({ ...web, metadata: web, spec: { template: { env: [{ value: 'from-production' }] } } } as never);

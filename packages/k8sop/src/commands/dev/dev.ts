@@ -23,7 +23,7 @@ export const devCommand: Command = {
 
 Starts a Kubernetes API server on this machine, installs the operator's CRDs, applies the samples and runs the operator.
 It prints KUBECONFIG=… for your kubectl, each admission, and each reconcile with its triggers and the values that it changed.
-The values of Secrets are masked. Each save restarts the operator, and checks the types if the project has TypeScript.
+In changes, the values of Secrets are masked. Each save restarts the operator, and checks the types if the project has TypeScript.
 A sample is applied again only when it or a CRD changes, so your edits with kubectl persist. An invalid sample is reported
 and skipped. Workloads become ready on a simulated node; no container runs.
 

@@ -7,6 +7,9 @@ import { maskedFields, maskedValue, SecretMask } from '@k8sop/operator/plan';
 import type { FieldChange } from '@k8sop/runtime';
 import type { WrittenObject } from './change-lines.ts';
 
+/** A shorter string is in some Secret by chance. */
+const minPartLength = 8;
+
 export class ValueMask {
   readonly #secrets = new SecretMask();
   /** By `idOf`: the values in a sample. They are older than the command, and may come from a Secret that it has never seen. */
@@ -31,7 +34,17 @@ export class ValueMask {
     const isFromSample = ({ path, before }: FieldChange): boolean =>
       ofSample !== undefined && !/^status\b/.test(path) && scalarsOf(before).some((value) => ofSample.has(value));
     const fields = object.fields.map((field) => (isFromSample(field) ? { ...field, before: maskedValue } : field));
-    return { ...object, fields: maskedFields(object, fields, this.#secrets) };
+    return { ...object, fields: maskedFields(object, this.#withoutParts(fields), this.#secrets) };
+  }
+
+  /** Masks each string that is a part of a Secret's value, such as the password of a URL. */
+  #withoutParts(fields: readonly FieldChange[]): readonly FieldChange[] {
+    const plain = this.#secrets.values.map((base64) => Buffer.from(base64, 'base64').toString());
+    const isPart = (text: string): boolean =>
+      text.length >= minPartLength && plain.some((whole) => whole.includes(text));
+    const hide = (_key: string, value: unknown): unknown =>
+      typeof value === 'string' && isPart(value) ? maskedValue : value;
+    return fields.map(({ path, ...values }) => ({ path, ...(JSON.parse(JSON.stringify(values, hide)) as object) }));
   }
 }
 
