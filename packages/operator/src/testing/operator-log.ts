@@ -6,7 +6,8 @@ const maxReconciles = 5;
 /** Per line: an API server that forbids a role lists every missing permission. */
 const shownChars = 1_000;
 /** Fields that differ with each retry. */
-const ofOneReconcile = new Set(['reconcileId', 'attempt', 'retryInMs', 'durationMs', 'triggers', 'outcome', 'changes']);
+const ofOneReconcile = new Set(['reconcileId', 'attempt', 'retryInMs']);
+const ofOneReport = new Set([...ofOneReconcile, 'durationMs', 'triggers', 'outcome', 'changes']);
 
 /** The fields with which the runtime logs the report of a reconcile. */
 interface ReconcileLine {
@@ -51,14 +52,15 @@ export class OperatorLog {
   }
 
   #keepReconcile(fields: LogFields | undefined): void {
-    if (fields?.['durationMs'] === undefined || !Array.isArray(fields['triggers'])) return;
+    if (!isReport(fields)) return;
     this.#reconciles = [...this.#reconciles, fields as unknown as ReconcileLine].slice(-maxReconciles);
   }
 
   #listen(next: Logger, context: LogFields): Logger {
     const keep = (msg: string, fields: LogFields = {}): void => {
       this.#keepReconcile(fields);
-      const lasting = Object.entries({ ...context, ...fields }).filter(([name]) => !ofOneReconcile.has(name));
+      const passing = isReport(fields) ? ofOneReport : ofOneReconcile;
+      const lasting = Object.entries({ ...context, ...fields }).filter(([name]) => !passing.has(name));
       const details = JSON.stringify(Object.fromEntries(lasting), (_key, value: unknown) =>
         value instanceof Error ? withSourceLine(value) : value,
       );
@@ -86,6 +88,11 @@ export class OperatorLog {
       child: (fields) => this.#listen(next.child(fields), { ...context, ...fields }),
     };
   }
+}
+
+/** A line of `ctx.log` may have fields of the same names, but it gets its `reconcileId` from its logger. */
+function isReport(fields: LogFields = {}): boolean {
+  return 'reconcileId' in fields && 'outcome' in fields && Array.isArray(fields['triggers']);
 }
 
 function describeReconcile({ key, outcome, triggers, changes = ['no change'] }: ReconcileLine): string {

@@ -218,6 +218,13 @@ it('lists the last reconciles when a test times out', async () => {
   );
 }, 60_000);
 
+it("shows a handler's own warning whole when a test times out, also if its fields resemble a report", async () => {
+  const fields = { triggers: [], outcome: 'quota exceeded', durationMs: 7, changes: 3 };
+  await using t = await observed(webApps(async (ctx) => ctx.log.warn('backup ended', fields)));
+  await t.linesAfter(t.apply(shop('shop:1')));
+  await expect(t.untilGone(WebApp, 'shop', { within: '10ms' })).rejects.toThrow(JSON.stringify(fields).slice(1));
+}, 60_000);
+
 it('warns with the last reconciles while t.idle() waits for longer than `within`', async () => {
   const { promise: warned, resolve } = Promise.withResolvers<unknown>();
   onTestFinished(onWarningAbout('default/shop', resolve));
