@@ -22,6 +22,14 @@ const edited = WebApp.manifest('shop', { spec: { image: 'shop:2', replicas: 1 } 
 const progressWithEdit = (t: OperatorTest, step: number) => (step === 6 ? t.apply(edited) : progress('web')(t, step));
 const stamps = (ctx: Ctx, count: number) => ctx.apply(stamped('web', `${count}`));
 
+/** An operator that starts `count` rollouts, one after the other, and then creates a ConfigMap. */
+function inSteps(count: number) {
+  let step = 0;
+  return operatorOf((ctx) =>
+    step < count ? ctx.apply(stamped('web', `${step++}`)) : ctx.apply(new ConfigMap('done')),
+  );
+}
+
 /** Calls `cause` for each of `steps` reconciles after the first. Returns the warnings and their events. */
 async function warningsOf(
   reconcile: (ctx: Ctx, count: number) => Promise<unknown>,
@@ -82,11 +90,22 @@ describe('a loop', { timeout: 60_000 }, () => {
     await t.apply(shop);
     await t.until(Deployment, 'web');
     const loopsOf = async (stamp: (ctx: Ctx) => string) =>
-      (await planUpdate(release(stamp), { from: t })).findings.filter(({ action }) => action === 'loops');
+      (await planUpdate(release(stamp), { from: t, for: '2m' })).findings.filter(({ action }) => action === 'loops');
     expect(await loopsOf(() => 'fixed')).toEqual([]);
     expect(await loopsOf((ctx) => ctx.now().toISOString())).toMatchObject([
       { subject: { name: 'shop' }, summary: expect.stringContaining('env DEPLOYED_AT of Deployment web') },
     ]);
+  });
+
+  it('does not hide from the plan what the handler does after it', async () => {
+    await using t = await testOperator(
+      operatorOf((ctx) => ctx.apply(stamped('web', undefined))),
+      { within: '30s' },
+    );
+    await t.apply(shop);
+    await t.until(Deployment, 'web');
+    const { findings } = await planUpdate(inSteps(14), { from: t });
+    expect(findings.map(({ action }) => action)).toEqual(expect.arrayContaining(['loops', 'creates']));
   });
 });
 

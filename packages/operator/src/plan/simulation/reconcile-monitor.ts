@@ -28,7 +28,7 @@ export interface ObjectRecord {
   hasWritten: boolean;
   /** `loops`: it repeats its writes. `hangs`: a reconcile did not return. Either way, its handler is not called again. */
   stopped: 'loops' | 'hangs' | undefined;
-  /** The loop that the runtime has noticed. It passes through a child, so time passes between its reconciles. */
+  /** The loop that the runtime has noticed. It passes through a child, so time passes, and the horizon ends it. The handler keeps running, because it may finish. */
   loop: ReportedLoop | undefined;
   /** The simulated instant that `reconciles` counts. */
   instant: number;
@@ -142,7 +142,7 @@ export class ReconcileMonitor {
 
   #end(id: string, { error, report }: Trace): void {
     this.active--;
-    if (report?.loop !== undefined) Object.assign(this.#recordOf(id), { stopped: 'loops', loop: report.loop });
+    if (report?.loop !== undefined) this.#recordOf(id).loop = report.loop;
     if (isRuntimeError(error, 'SHUTTING_DOWN')) return;
     if (isRuntimeError(error, 'REPLICATION_UNAVAILABLE')) this.#unknowns.add(replicatedReason, id);
     // Node 22 reports a denied permission only by this error.
