@@ -47,6 +47,7 @@ it('reports "missing await" for a promise in place of an object', async () => {
     () => Condition.ready(pending, 'Checked'),
     () => new Container('app', 'shop:1').env('TOKEN', pending),
     (ctx) => ctx.apply(pending),
+    (ctx) => ctx.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: pending }),
     (ctx) => ctx.kindOf(pending),
     (ctx) => ctx.patch(pending, {} as never),
     (ctx) => ctx.patch(ctx.resource, pending),

@@ -181,6 +181,7 @@ export class ReconcileChildren {
   #objectOf(manifest: Manifestable<KubeObject>): KubeObject {
     assertAwaited(manifest, 'ctx.apply(): the manifest');
     const object = isBuilder(manifest) ? manifest.toJSON() : (manifest as KubeObject);
+    for (const [name, value] of Object.entries(object ?? {})) assertAwaited(value, `ctx.apply(): ${name}`);
     if (declaresGroups(this.#environment.spec)) assertManifest(object);
     return object;
   }
