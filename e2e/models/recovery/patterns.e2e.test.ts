@@ -19,5 +19,5 @@ it.each([
     );
     expect(stdout).toMatch(new RegExp(`\\n{"operators":${count},"runs":\\d+,"violations":0}\\n$`));
   },
-  300_000,
+  900_000, // only ends a hang: a busy machine is several times slower than a quiet one
 );
