@@ -20,10 +20,15 @@ const requestChannel = 'http.server.request.start';
 export class CommitLog implements Disposable {
   readonly #sender = new AsyncLocalStorage<unknown>();
   readonly #commits = new Map<unknown, Commit[]>();
+  /** All commits of reconciles, in order. */
+  readonly #all: { readonly reconcileId: unknown; readonly commit: Commit }[] = [];
+  /** By reconcile: the length of `#all` at its first request. */
+  readonly #starts = new Map<unknown, number>();
   readonly #onRequest = (message: unknown): void => {
     const { request } = message as { readonly request: IncomingMessage };
     const enter = (): void => this.#sender.enterWith(request.headers[header]);
     enter();
+    if (!this.#starts.has(request.headers[header])) this.#starts.set(request.headers[header], this.#all.length);
     request.once('end', enter); // the server handles a request with a body in a later listener of this event
   };
 
@@ -47,6 +52,14 @@ export class CommitLog implements Disposable {
     const reconcileId = this.#sender.getStore();
     if (!reconcileId || (commit.after ?? commit.before)?.kind === 'Event') return;
     this.#commits.set(reconcileId, [...this.of(reconcileId), commit]);
+    this.#all.push({ reconcileId, commit });
+  }
+
+  /** The commits of other reconciles that this one cannot know of: the concurrent ones, and those whose response may have been lost. */
+  unknownTo(reconcileId: unknown, lostResponses: ReadonlySet<unknown>): readonly Commit[] {
+    const start = this.#starts.get(reconcileId) ?? this.#all.length;
+    const recent = this.#all.slice(start).filter((entry) => entry.reconcileId !== reconcileId);
+    return [...recent.map(({ commit }) => commit), ...[...lostResponses].flatMap((id) => this.of(id))];
   }
 
   of(reconcileId: unknown): readonly Commit[] {

@@ -3,14 +3,19 @@ import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject, ReconcileReport, ReportedChange } from '@k8sop/runtime';
 import type { Commit } from './commit-log.ts';
 
-/** `hasLostResponse`: a fault has dropped a response, or aborted the reconcile. */
+/**
+ * `hasLostResponse`: a fault has dropped a response, or aborted the reconcile.
+ * `unseen`: commits of other reconciles. A response does not show that its request only repeated one of them, so a report may list such an update.
+ */
 export function reportFaults(
   { changes }: ReconcileReport,
   commits: readonly Commit[],
   hasLostResponse: boolean,
+  unseen: readonly Commit[],
 ): readonly string[] {
+  const updates = unseen.filter((commit) => verbOf(commit) === 'changes');
   const invented = changes.flatMap((change) => {
-    const own = commits.filter((commit) => isAbout(change, commit));
+    const own = [...commits, ...updates].filter((commit) => isAbout(change, commit));
     if (change.action === 'unknown') return [];
     if (!own.some((commit) => fits(change, commit))) return [`reports "${change.summary}", which did not happen`];
     const unchanged = change.fields.filter((path) => !own.some((commit) => differsAt(path, commit)));

@@ -120,7 +120,8 @@ class Run {
       const { report } = message as { readonly report: ReconcileReport };
       if (commits === undefined || !report.key.startsWith(`${this.#namespace}/`)) return;
       const hasLostResponse = this.#lostResponses.has(report.reconcileId) || report.outcome === 'waiting';
-      for (const fault of reportFaults(report, commits.of(report.reconcileId), hasLostResponse))
+      const unseen = commits.unknownTo(report.reconcileId, this.#lostResponses);
+      for (const fault of reportFaults(report, commits.of(report.reconcileId), hasLostResponse, unseen))
         this.#invariants.expect(false, 'reports', `the reconcile of ${report.key} ${fault}`);
     };
     const channel = 'tracing:k8sop:reconcile:asyncEnd';
