@@ -64,7 +64,8 @@ describe('leaving a cluster', () => {
         .node(leader)
         .status()
         .peers.find(({ id }) => id === other(leader) + 1);
-      expect(peer?.seenMsAgo).toBeGreaterThan(1_000);
+      // A peer counts as live for two election timeouts, which a busy machine raises up to 1 s.
+      expect(peer?.seenMsAgo).toBeGreaterThan(2_000);
     }, 40_000);
     await expect(group.node(last).cluster.leave()).rejects.toMatchObject({
       code: 'RAFT_CHANGE_REFUSED',
