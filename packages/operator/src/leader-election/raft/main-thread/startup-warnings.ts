@@ -8,7 +8,7 @@ export interface StartupWarning {
 
 const plaintext: StartupWarning = {
   message: 'raft: peers connect in plaintext, so anyone who reaches the peer port can act as a replica',
-  fix: 'mount tls.crt, tls.key and ca.crt in a directory, set K8SOP_RAFT_TLS_DIR to it, and remove any .tls(TlsConfig.disabled())',
+  fix: 'mount tls.crt, tls.key and ca.crt in a directory, set K8SOP_RAFT_TLS_DIR to it, and remove any .tls(TlsConfig.disabled()); then delete all pods together, because a rolling update cannot turn TLS on',
 };
 
 const memory: StartupWarning = {
