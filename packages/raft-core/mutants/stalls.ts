@@ -2,6 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const lapses = 'test/paper/lapses.test.ts';
+const changes = 'test/paper/timing-changes.test.ts';
 
 export const stallMutants: readonly Mutant[] = [
   {
@@ -67,5 +68,21 @@ export const stallMutants: readonly Mutant[] = [
     find: '&& !isPending',
     replace: '',
     test: [lapses, 'append one timing entry'],
+  },
+  {
+    name: 'a longer heartbeat interval begins under the shorter lease',
+    rule: 'stalls',
+    within: 'applyEntry',
+    find: 'if (isLeading(state))',
+    replace: 'if (false)',
+    test: [lapses, 'end with a raise to the cap'],
+  },
+  {
+    name: 'a raise outlasts a configuration of the same election timeout',
+    rule: 'stalls',
+    within: 'timingInForce',
+    find: '<= electionTimeoutMs',
+    replace: '< electionTimeoutMs',
+    test: [changes, 'prefers the configured'],
   },
 ];

@@ -11,7 +11,7 @@ export interface SnapshotMeta {
   readonly term: Term;
   /** Membership in effect after that entry, learners included. */
   readonly configuration: Configuration;
-  /** Cluster-wide timing in effect after that entry; null while the configured timing was never changed. */
+  /** Cluster-wide timing in effect after that entry; null while the configured timing is in force. */
   readonly timing: Timing | null;
 }
 

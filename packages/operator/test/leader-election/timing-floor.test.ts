@@ -5,7 +5,7 @@ import { freePorts } from '../../../raft-grpc/test/free-ports.ts';
 import { KvStateMachine } from '../../src/leader-election/raft/raft-thread/kv-state-machine.ts';
 import { RaftNode } from '../../src/leader-election/raft/raft-thread/raft-node.ts';
 
-it('replaces a shorter election timeout in the log by the configured one', async () => {
+it('prefers the configured election timeout to a shorter one in the log', async () => {
   const [port] = await freePorts(1);
   const config = new RaftConfig('nodes').nodeId(0).peers({ 0: `127.0.0.1:${port}` });
   const settings = config.host('127.0.0.1').bootstrap('expect').electionTimeout('1s').settings();
@@ -22,6 +22,6 @@ it('replaces a shorter election timeout in the log by the configured one', async
   await expect.poll(() => node.status()?.role, { timeout: 20_000 }).toBe('leader');
   await node.driver.changeTiming({ electionTimeoutMs: 600, heartbeatMs: 120 });
   const configured = { electionTimeoutMs: 1_000, heartbeatMs: settings.heartbeatMs };
-  await expect.poll(() => node.status()?.timing, { timeout: 20_000 }).toEqual(configured);
+  expect(node.status()?.timing).toEqual(configured);
   expect(problems).toEqual([]);
 });

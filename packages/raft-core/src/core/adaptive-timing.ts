@@ -1,6 +1,6 @@
 /**
  * Slow machines: when a voter's ticks are late too often, the leader doubles the cluster's timeouts through a log
- * entry. After a period without late ticks it halves them, never below the configured values. No node changes its
+ * entry. After a period without late ticks it halves them, never below the configured values. No node adapts its
  * timing alone.
  *
  * Slow networks: if responses take longer than a lease lasts, the leader stays elected but may not act. Its ticks

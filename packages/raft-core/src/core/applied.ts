@@ -4,7 +4,8 @@ import { decodeTiming, entryTypeCode } from '../entry.ts';
 import type { LogIndex } from '../ids.ts';
 import { invariant } from '../invariant.ts';
 import { applyConfiguration } from './conf-change.ts';
-import { setTiming, trace, type RaftState } from './raft-state.ts';
+import { isLeading, setTiming, trace, type RaftState } from './raft-state.ts';
+import { sendHeartbeats } from './replication.ts';
 
 const commandCode = entryTypeCode('command');
 
@@ -41,7 +42,8 @@ function applyEntry(state: RaftState, index: LogIndex): void {
     const timing = decodeTiming(log.dataAt(index));
     invariant(timing !== undefined, 'a timing entry decodes', { index });
     setTiming(state, timing);
-    state.timingChanged = true;
     trace(state, { type: 'timing', index, timing });
+    // The lease and the vote promises rest on the earlier timeout, which may be shorter than the new heartbeat interval.
+    if (isLeading(state)) sendHeartbeats(state);
   }
 }

@@ -64,13 +64,19 @@ export interface RaftCoreOptions {
   readonly maxPendingReads?: number;
   /** Double timeouts cluster-wide when a voter's ticks run late or the lease lapses repeatedly, restore them when calm. @default true */
   readonly adaptiveTiming?: boolean;
+  /**
+   * Use the configured timing unless the log has a longer election timeout. Otherwise a timing in the log outlasts every later
+   * configuration. @default false
+   */
+  readonly timingFloor?: boolean;
   /** Assert the invariants of `raft-state.ts` after each step; for tests and simulation. @default false */
   readonly checkState?: boolean;
   readonly trace?: TraceSink;
 }
 
 /** All options filled in. */
-export type ResolvedCoreOptions = Required<Omit<RaftCoreOptions, 'trace' | 'stored' | 'nowMs'>> & {
+export type ResolvedCoreOptions = Required<Omit<RaftCoreOptions, 'trace' | 'stored' | 'nowMs' | 'timingFloor'>> & {
+  readonly timingFloor?: boolean;
   readonly trace: TraceSink | undefined;
 };
 
@@ -94,6 +100,7 @@ export function resolveCoreOptions(options: RaftCoreOptions): ResolvedCoreOption
     trailingBytes: options.trailingBytes ?? 64 * 1024 * 1024,
     maxPendingReads: options.maxPendingReads ?? 10_000,
     adaptiveTiming: options.adaptiveTiming ?? true,
+    timingFloor: options.timingFloor ?? false,
     checkState: options.checkState ?? false,
     trace: options.trace,
   };

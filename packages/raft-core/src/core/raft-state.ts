@@ -47,7 +47,7 @@ export interface RaftState {
   timing: Timing;
   electionTicks: number;
   heartbeatTicks: number;
-  /** True once a timing entry or snapshot set the timing. */
+  /** True while the timing is that of an entry or snapshot. */
   timingChanged: boolean;
   /** When the timing was last set. */
   timingSetMs: number;
@@ -140,7 +140,8 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
   const log = new LogTail(base?.index ?? 0, base?.term ?? 0);
   for (const entry of stored.entries) log.append(entry.term, entryTypeCode(entry.type), entry.data);
   const applied = base?.index ?? 0;
-  const timing = base?.timing ?? { electionTimeoutMs: resolved.electionTimeoutMs, heartbeatMs: resolved.heartbeatMs };
+  const storedTiming = base?.timing ?? null;
+  const timing = timingInForce(resolved, storedTiming);
   const promiseMs = Math.max(stored.hardState.promiseMs, timing.electionTimeoutMs);
   const state: RaftState = {
     options: resolved,
@@ -151,7 +152,7 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
     timing,
     electionTicks: 0,
     heartbeatTicks: 0,
-    timingChanged: base?.timing !== undefined && base.timing !== null,
+    timingChanged: false,
     timingSetMs: options.nowMs,
     term: stored.hardState.term,
     vote: stored.hardState.vote,
@@ -197,7 +198,7 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
     stoppedTerm: 0,
     revokeOut: 0,
   };
-  setTiming(state, timing);
+  setTiming(state, storedTiming);
   if (base !== null) setConfiguration(state, base.configuration, base.index);
   redrawElectionWait(state);
   return state;
@@ -218,9 +219,19 @@ export function setConfiguration(state: RaftState, configuration: Configuration,
   state.outgoingIds = configuration.outgoing.map((member) => member.id);
 }
 
-/** Makes a timing take effect. Existing vote promises keep their length. */
-export function setTiming(state: RaftState, timing: Timing): void {
+/** `stored` is the timing of the last entry or snapshot; null if it has none. */
+function timingInForce(options: ResolvedCoreOptions, stored: Timing | null): Timing {
+  const { electionTimeoutMs, heartbeatMs, timingFloor } = options;
+  const configured = { electionTimeoutMs, heartbeatMs };
+  if (stored === null) return configured;
+  return timingFloor === true && stored.electionTimeoutMs <= electionTimeoutMs ? configured : stored;
+}
+
+/** Makes the timing of an entry or snapshot take effect. Existing vote promises keep their length. */
+export function setTiming(state: RaftState, stored: Timing | null): void {
+  const timing = timingInForce(state.options, stored);
   state.timing = timing;
+  state.timingChanged = timing === stored;
   state.timingSetMs = state.nowMs;
   state.electionTicks = Math.max(1, Math.ceil(timing.electionTimeoutMs / state.options.tickMs));
   state.heartbeatTicks = Math.max(1, Math.floor(timing.heartbeatMs / state.options.tickMs));

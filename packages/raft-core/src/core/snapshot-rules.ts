@@ -76,10 +76,7 @@ function finishInstall(state: RaftState, offer: SnapshotOffer): void {
   state.applyingTo = snapshot.index;
   state.snapshot = snapshot;
   state.held = state.held.filter((message) => message.type !== 'appendAccepted');
-  if (snapshot.timing !== null) {
-    setTiming(state, snapshot.timing);
-    state.timingChanged = true;
-  }
+  setTiming(state, snapshot.timing);
   applyConfiguration(state, snapshot.configuration, snapshot.index);
   if (state.term === offer.term) acknowledge(state, offer, snapshot.index);
 }

@@ -60,7 +60,7 @@ export interface RaftStatus {
   readonly configuration: Configuration;
   readonly configurationIndex: LogIndex;
   readonly timing: Timing;
-  /** True once a timing entry or snapshot replaced the configured timing. */
+  /** True while a timing entry or snapshot replaces the configured timing. */
   readonly timingChanged: boolean;
   /** Milliseconds for which votes are denied. */
   readonly promiseLeftMs: number;

@@ -80,6 +80,18 @@ describe('lapses of the lease', () => {
     expect(cluster.traced('timingRaised')).toMatchObject([{ timing: { electionTimeoutMs: 600, heartbeatMs: 120 } }]);
   });
 
+  it.each(everyVictim)('end with a raise to the cap after stalls of %s, which starts no election', (victim) => {
+    const cluster = new NoisyCluster();
+    cluster.stall(victim, 600);
+    cluster.stall(victim, 600, 0);
+    for (let tick = 0; tick < 150 && cluster.traced('timingRaised').length === 0; tick++) cluster.script.run(1);
+    const { term } = cluster.script.status(cluster.script.leader);
+    cluster.script.run(150);
+    expect(cluster.timeouts).toEqual([1000, 1000, 1000]);
+    expect(cluster.traced('lapse')).toHaveLength(2);
+    expect(cluster.script.status(cluster.script.leader).term).toBe(term);
+  });
+
   it('count together when each stalled leader was replaced', () => {
     const cluster = new NoisyCluster({ voters: [1, 2, 3, 4, 5] });
     cluster.stall('the leader', 300);

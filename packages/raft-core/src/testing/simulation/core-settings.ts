@@ -16,6 +16,7 @@ export function coreSettings({
     heartbeatMs: electionTimeoutMs === 150 ? 30 : 40,
     // Raised timeouts make elections rare, so runs without short stalls keep their timing.
     adaptiveTiming: world.profile.nemeses.includes('shortStall'),
+    timingFloor: world.seed % 3 === 0,
     checkState: world.checkState,
     trailingEntries: Math.min(trailingEntries, snapshotEntries),
     maxInflightMessages,

@@ -37,7 +37,6 @@ import { isWanted, type WantedReplicas } from './membership-plan.ts';
 import type { OpenedStorage, MemberState } from '../protocol/participating-node.ts';
 import { askToJoin, identifyPeer, joinAny, leaveCluster } from './peer-requests.ts';
 import { PeerReachability } from './peer-reachability.ts';
-import { keepTimingFloor } from './timing-floor.ts';
 import { withHandler } from './with-handler.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 import { staticDiscovery } from '../protocol/static-discovery.ts';
@@ -141,6 +140,7 @@ export class RaftNode implements AsyncDisposable {
       bootId: this.#bootId,
       electionTimeoutMs,
       heartbeatMs,
+      timingFloor: true, // the user who sees a raise is the one who configures a longer timeout
       leadership: {
         ...leadership,
         lease: (lease) => {
@@ -154,7 +154,6 @@ export class RaftNode implements AsyncDisposable {
       ...(bootstrap === undefined ? {} : { bootstrap }),
     });
     this.#driver = driver;
-    keepTimingFloor(driver, { electionTimeoutMs, heartbeatMs }, problem);
     const membership = new MembershipLoop({
       driver,
       maxVoters,
