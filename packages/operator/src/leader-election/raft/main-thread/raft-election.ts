@@ -92,7 +92,7 @@ class RaftElection implements OpenElection {
     });
     this.#lapses = ports.metrics.counter({
       name: 'k8sop_raft_lease_lapses_total',
-      help: 'Leases that expired because this leader or a majority stalled or was unreachable. Each lapse aborts the running reconciles.',
+      help: 'Leases that expired because this leader or a majority stalled or was unreachable. A lapse usually aborts the running reconciles.',
       labels: [],
     });
     this.#expiry = ports.metrics.gauge({
@@ -314,7 +314,7 @@ class RaftElection implements OpenElection {
     const gapMs = Math.round(event.gapMs);
     if (event.type === 'lapse') {
       this.#lapses.inc();
-      this.#logger.warn('raft: the lease lapsed, which aborts running reconciles', { gapMs, term: event.term });
+      this.#logger.warn('raft: the lease lapsed, which usually aborts running reconciles', { gapMs, term: event.term });
     } else {
       this.#logger.warn('raft: raising the timeouts after repeated lapses', { gapMs, ...event.timing });
     }
