@@ -26,15 +26,19 @@ const harm = [
   'cut leader in mid-write',
 ];
 
-it('has no overlap but a logged late write, and loses no write, when one or all replicas exit, or the disk, network, DNS or API server fails', async () => {
+/** Any overlap exits with code 1, and so does a run that has ended early. Only the latter rejects, with the command's log. */
+async function runChaos(): Promise<ChaosReport> {
   const args = [...nodeArguments, program, '--json', '--rounds', String(harm.length), '--harm', harm.join(',')];
-  // An overlap exits with code 1, and the error has the output too.
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { timeout: 350_000 }).catch(
     (error: { stdout: string; stderr: string }) => error,
   );
-  expect(stdout, stderr).not.toBe('');
-  const report = JSON.parse(lastLine(stdout)) as ChaosReport;
-  expect(report, stderr).not.toHaveProperty('failure');
+  const report = JSON.parse(lastLine(stdout) || 'null') as ChaosReport | null;
+  if (report === null || report.failure !== undefined) throw new Error(stderr);
+  return report;
+}
+
+it('has no overlap but a logged late write, and loses no write, when one or all replicas exit, or the disk, network, DNS or API server fails', async () => {
+  const report = await runChaos();
   // "skew clocks" freezes the leader, which can cause a late write. Its writer must have logged it.
-  expect(report, stderr).toMatchObject({ rounds: harm.length, overlaps: report.flagged, lostWrites: 0, clusters: 1 });
+  expect(report).toMatchObject({ rounds: harm.length, overlaps: report.flagged, lostWrites: 0, clusters: 1 });
 }, 360_000);

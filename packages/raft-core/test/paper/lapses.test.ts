@@ -43,6 +43,10 @@ class NoisyCluster {
     script.run(thenTicks);
   }
 
+  runUntilRaise(): void {
+    for (let tick = 0; tick < 150 && this.traced('timingRaised').length === 0; tick++) this.script.run(1);
+  }
+
   /** Minutes pass. A leadership transfer ends the lease first, so that the jump of the clock is not a lapse. */
   skipMinutes(minutes: number): void {
     const { script } = this;
@@ -84,7 +88,7 @@ describe('lapses of the lease', () => {
     const cluster = new NoisyCluster();
     cluster.stall(victim, 600);
     cluster.stall(victim, 600, 0);
-    for (let tick = 0; tick < 150 && cluster.traced('timingRaised').length === 0; tick++) cluster.script.run(1);
+    cluster.runUntilRaise();
     const { term } = cluster.script.status(cluster.script.leader);
     cluster.script.run(150);
     expect(cluster.timeouts).toEqual([1000, 1000, 1000]);

@@ -177,7 +177,7 @@ describe('rules that regress easily', () => {
     const script = new ScriptedCluster({ voters: [1, 2, 3] });
     script.elect(1);
     script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 100 });
-    script.settle((message) => 'promiseMs' in message && message.promiseMs === 1000);
+    script.settle(({ type }) => type === 'heartbeat');
     expect(script.status(1).timing.electionTimeoutMs).toBe(1000);
     expect(script.status(1).leaseUntilMs - script.nowMs).toBeLessThan(121);
     script.run(10);

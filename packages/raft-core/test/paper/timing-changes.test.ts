@@ -21,15 +21,15 @@ function timings(script: ScriptedCluster): readonly Timing[] {
 describe('a change of the timing', () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8])('causes no lapse and no election, seed %i', (seed) => {
     const random = new Prng(seed, 0);
-    const lapses: CoreTrace[] = [];
-    const onTrace = (_node: number, event: CoreTrace): void => void (event.type === 'lapse' && lapses.push(event));
+    const events: CoreTrace[] = [];
+    const onTrace = (_node: number, event: CoreTrace): void => void events.push(event);
     const script = settled(new ScriptedCluster({ voters: [1, 2, 3], core: { seed }, onTrace }));
     const { term } = script.status(1);
     for (let change = 0; change < 6; change++) {
       const timing = randomTiming(random);
       script.proposeTiming(1, timing);
       script.run(timing.electionTimeoutMs / 10 + random.below(20));
-      expect(lapses).toEqual([]);
+      expect(events.filter(({ type }) => type === 'lapse')).toEqual([]);
       expect(script.status(1)).toMatchObject({ role: 'leader', term, timing });
     }
   });
