@@ -34,6 +34,7 @@ export interface ReplicaOptions {
 }
 
 const tailLength = 40;
+const maxLines = 1_000;
 const logLimitMs = 90_000;
 const endWithParent = `--import=data:text/javascript,${encodeURIComponent(
   "process.once('disconnect', () => process.kill(process.pid, 'SIGTERM')); process.channel?.unref();",
@@ -71,12 +72,12 @@ export class Replica implements AsyncDisposable {
     return this.#child?.pid ?? 0;
   }
 
-  /** The newest log lines, and its last readiness response, for the report of a failure. */
+  /** The newest log lines but those of successful reconciles, and its last readiness response, for the report of a failure. */
   get tail(): string {
     return [...this.#tail, this.#readiness].join('\n');
   }
 
-  /** Lines of this start, oldest first; at most the last thousand. */
+  /** Lines of this start, oldest first; at most a thousand. The reports of reconciles are dropped first. */
   get lines(): readonly LogLine[] {
     return this.#seen;
   }
@@ -198,18 +199,23 @@ export class Replica implements AsyncDisposable {
   }
 
   #read(text: string): void {
-    if (this.#tail.push(text) > tailLength) this.#tail.shift();
     const fields = fieldsOf(text);
     const { msg, level, time, at } = fields;
+    if (msg !== 'reconciled' && this.#tail.push(text) > tailLength) this.#tail.shift();
     if (typeof msg !== 'string') return;
     const atMs = hostMs();
     const wallMs = typeof time === 'number' && at === undefined ? time : Date.parse(String(at ?? time));
     const line: LogLine = { ...fields, ordinal: this.ordinal, atMs, wallMs, msg, level: String(level) };
     if (typeof fields['probePort'] === 'number') this.#probePort = fields['probePort'];
-    if (this.#seen.push(line) > 1_000) this.#seen.shift();
+    if (this.#seen.push(line) > maxLines) this.#seen.splice(Math.max(0, this.#seen.findIndex(isRoutineReport)), 1);
     this.#options.onLine?.(line);
     for (const look of this.#waiting) look(line);
   }
+}
+
+/** Under load, a leader logs hundreds of these per second. They must not displace the line that names its role. */
+function isRoutineReport(line: LogLine): boolean {
+  return line.level === 'info' && 'triggers' in line;
 }
 
 function fieldsOf(text: string): Record<string, unknown> {
