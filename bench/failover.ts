@@ -19,7 +19,8 @@
  *
  * Repeated short lapses of the lease would raise the timeouts, so a freeze or a partition lasts for over a second.
  * `--stalls` measures after such a raise: it first freezes all replicas twice for that many ms. `raisedToMs` is the
- * election timeout of the last raise, which a busy host can also cause.
+ * election timeout of the last raise. The start of a replica can stall its peers on a small host, and so cause one too.
+ * Without `--stalls`, the failovers after a raise are reported in `afterRaise`, and count for no other figure.
  */
 import { randomInt } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
@@ -89,6 +90,7 @@ const over = endOfExperiment();
 const results = new Map<Variant, { failoverMs: number[]; steps: FailoverSteps[] }>(
   variants.map((variant) => [variant, { failoverMs: [], steps: [] }]),
 );
+const afterRaiseMs = new Map<Variant, number[]>();
 const version = variants.includes('crash') ? etcdVersion() : undefined;
 const etcdMs: number[] = [];
 const late = new LateWrites();
@@ -165,11 +167,13 @@ async function once(variant: Variant): Promise<void> {
   await sleepMs(randomInt(...settledMs));
   over.throwIfAborted();
   const act = { crash: kill, sigterm: end, sigstop: freeze, partition: isolate }[variant];
+  const isAfterRaise = stallMs === undefined && raisedToMs !== undefined;
   const seen = await takeOver(stage, act);
   const ms = variant === 'sigterm' ? seen.gapMs : seen.failoverMs;
   await sleepMs(loggedMs);
   const steps = stepsOf(stage, seen);
-  const result = results.get(variant);
+  if (isAfterRaise) afterRaiseMs.set(variant, [...(afterRaiseMs.get(variant) ?? []), ms]);
+  const result = isAfterRaise ? undefined : results.get(variant);
   result?.failoverMs.push(ms);
   if (steps !== undefined) result?.steps.push(steps);
   if (!json)
@@ -201,6 +205,9 @@ function report(): void {
       { ...quantilesOf(failoverMs), leader: leaderQuantiles(steps), steps: medians(steps) },
     ]),
   );
+  const afterRaise = Object.fromEntries(
+    [...afterRaiseMs].map(([variant, ms]) => [variant, { rounds: ms.length, ...quantilesOf(ms) }]),
+  );
   const missed = [...results].flatMap(([variant, { failoverMs }]) => missedGates(variant, quantilesOf(failoverMs)));
   if (complete < rounds) missed.push(`interrupted after ${complete} of ${rounds} rounds`);
   const setting = {
@@ -219,6 +226,7 @@ function report(): void {
       rounds: complete,
       ...setting,
       ...summary,
+      afterRaise,
       etcd,
       writes: count,
       overlaps: overlaps.length,
