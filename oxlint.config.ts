@@ -80,6 +80,7 @@ const boundaries: Boundary[] = [
     ['main-thread', ...after('leader-election', operatorLayers)],
   ],
   ['packages/operator/src/{plan,testing}/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/runtime']],
+  ['packages/cli/src/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/operator', '@k8sop/runtime']],
   ['apps/*/src/**', ['node:*', 'typebox', '@k8sop/builders', '@k8sop/operator']],
   ['apps/webapp-operator/src/**', ['k8sop']], // as its users write it
   ['apps/replicated-kv/src/**', ['node:*', '@k8sop/raft-core', '@k8sop/raft-level']],

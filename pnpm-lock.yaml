@@ -166,9 +166,9 @@ importers:
       '@k8sop/apiserver':
         specifier: workspace:*
         version: link:../../packages/apiserver
-      '@k8sop/k8sop':
+      '@k8sop/cli':
         specifier: workspace:*
-        version: link:../../packages/k8sop
+        version: link:../../packages/cli
       undici:
         specifier: 'catalog:'
         version: 8.14.1
@@ -207,9 +207,9 @@ importers:
         specifier: workspace:*
         version: link:../../packages/operator
     devDependencies:
-      '@k8sop/k8sop':
+      '@k8sop/cli':
         specifier: workspace:*
-        version: link:../../packages/k8sop
+        version: link:../../packages/cli
 
   apps/webapp-operator:
     dependencies:
@@ -348,13 +348,7 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
 
-  packages/discovery-dns:
-    dependencies:
-      '@k8sop/raft-core':
-        specifier: workspace:*
-        version: link:../raft-core
-
-  packages/k8sop:
+  packages/cli:
     dependencies:
       '@k8sop/apiserver':
         specifier: workspace:*
@@ -368,9 +362,38 @@ importers:
       '@k8sop/runtime':
         specifier: workspace:*
         version: link:../runtime
+    devDependencies:
       typebox:
         specifier: 'catalog:'
         version: 1.4.3
+
+  packages/discovery-dns:
+    dependencies:
+      '@k8sop/raft-core':
+        specifier: workspace:*
+        version: link:../raft-core
+
+  packages/k8sop:
+    dependencies:
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../builders
+      '@k8sop/cli':
+        specifier: workspace:*
+        version: link:../cli
+      '@k8sop/operator':
+        specifier: workspace:*
+        version: link:../operator
+      typebox:
+        specifier: 'catalog:'
+        version: 1.4.3
+    devDependencies:
+      '@k8sop/apiserver':
+        specifier: workspace:*
+        version: link:../apiserver
+      '@k8sop/runtime':
+        specifier: workspace:*
+        version: link:../runtime
 
   packages/k8sop/create:
     dependencies:

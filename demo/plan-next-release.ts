@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { nodeArguments } from '../e2e/harness/package-sources.ts';
 
-const command = fileURLToPath(new URL('../packages/k8sop/src/bin/k8sop.ts', import.meta.url));
+const command = fileURLToPath(new URL('../packages/cli/src/bin/k8sop.ts', import.meta.url));
 const nextRelease = fileURLToPath(new URL('next-release.ts', import.meta.url));
 
 /** Resolves with the plan as the command prints it. */

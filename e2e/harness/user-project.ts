@@ -6,7 +6,7 @@ import { run } from '../cluster/shell.ts';
 import { usePrograms } from './kubernetes-programs.ts';
 
 const root = join(import.meta.dirname, '../..');
-const packageOfCommand = { k8sop: 'k8sop', 'k8sop-manifests': 'builders' };
+const packageOfCommand = { k8sop: 'cli', 'k8sop-manifests': 'builders' };
 
 /** `k8sop deploy` does not build an image that has a digest. */
 const pinnedImage = `operator@sha256:${'1'.repeat(64)}`;

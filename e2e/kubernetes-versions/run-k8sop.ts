@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 
-const program = ['--conditions=@k8sop/source', join(import.meta.dirname, '../../packages/k8sop/src/bin/k8sop.ts')];
+const program = ['--conditions=@k8sop/source', join(import.meta.dirname, '../../packages/cli/src/bin/k8sop.ts')];
 
 export function runK8sop(
   kubeconfig: string,

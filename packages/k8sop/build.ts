@@ -36,6 +36,7 @@ for (const folder of globSync('packages/*/', { cwd: root }).map((path) => join(r
     sources.set(name + subpath.slice(1), source);
     const isOwn = name === '@k8sop/k8sop';
     if (isOwn && subpath === './builders') continue; // a re-export for this repository; the entry is that of the package itself
+    if (name === '@k8sop/cli') continue; // the first entry has its exports
     entries.set(isOwn ? subpath.slice(2) || 'index' : basename(folder) + subpath.slice(1), source);
   }
   for (const command of Object.keys(bin)) commands.set(`bin/${command}`, join(folder, `src/bin/${command}.ts`));

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 
 const root = resolve(import.meta.dirname, '../..');
-const sources = globSync('packages/{apiserver,k8sop,operator,runtime}/src/**/*.ts', { cwd: root }).filter(
+const sources = globSync('packages/{apiserver,cli,operator,runtime}/src/**/*.ts', { cwd: root }).filter(
   (file) => !file.endsWith('.test.ts'),
 );
 

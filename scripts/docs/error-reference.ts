@@ -17,7 +17,7 @@ const sources: readonly { title: string; file: string; text: string }[] = [
   },
   {
     title: 'The command `k8sop`',
-    file: 'packages/k8sop/src/commands/command-error.ts',
+    file: 'packages/cli/src/commands/command-error.ts',
     text: 'A command that fails prints one of these codes, or that of a `RuntimeError`, in brackets at the end of its first line.',
   },
   {

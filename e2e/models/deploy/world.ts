@@ -8,7 +8,7 @@ import {
 } from '@k8sop/builders/kinds';
 import { type Clock, HttpKubeClient, seededRandom, systemClock } from '@k8sop/runtime';
 import { injectCaBundle } from '../../../packages/operator/src/certificates/ca-bundle.ts';
-import { titleOf } from '../../../packages/k8sop/src/commands/installation/cluster.ts';
+import { titleOf } from '../../../packages/cli/src/commands/installation/cluster.ts';
 import type { History } from './history.ts';
 import { electionOf, isConvertedBy, podsIn, type Stored } from './invariants.ts';
 import { Scheduler } from './scheduler.ts';

@@ -7,7 +7,7 @@
  */
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { checkout, EmptyProject, mustRun, pnpm } from '../test/empty-project.ts';
+import { checkout, EmptyProject, mustRun, pnpm } from '../../cli/test/empty-project.ts';
 
 interface Figures {
   readonly what: string;

@@ -6,4 +6,4 @@ export {
   /** TypeBox's schema constructors, for the `spec` and `status` of `customResource`: `Type.Object({ image: Type.String() })`. */
   Type,
 } from 'typebox';
-export { type Config, defineConfig, type TargetConfig } from './config.ts';
+export { type Config, defineConfig, type TargetConfig } from '@k8sop/cli';

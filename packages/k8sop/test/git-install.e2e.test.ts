@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
+import { checkout, EmptyProject, mustRun, pnpm, run } from '../../cli/test/empty-project.ts';
 import { compile, expectedCheck } from './new-operator.ts';
 
 /** `installed.e2e.test.ts` tests the package in depth. This shows that a build from git has the modules, commands and template. */

@@ -6,7 +6,7 @@ import * as crd from '@k8sop/builders/crd';
 import * as runtime from '@k8sop/runtime';
 import { expect, it } from 'vitest';
 import * as k8sop from '../src/index.ts';
-import { checkout } from './empty-project.ts';
+import { checkout } from '../../cli/test/empty-project.ts';
 
 it('k8sop or k8sop/builders exports every function and class that the guide calls in its prose', () => {
   const guide = globSync(join(checkout, 'docs/{guide/*,reference/schemas}.md')).map((file) =>

@@ -11,7 +11,7 @@ import { startApiServer } from '@k8sop/apiserver';
 import { expect } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
-import { checkout, mustRun, type Outcome, run } from './empty-project.ts';
+import { checkout, mustRun, type Outcome, run } from '../../cli/test/empty-project.ts';
 
 export const fromRoot: NodeJS.Require = createRequire(join(checkout, 'package.json'));
 

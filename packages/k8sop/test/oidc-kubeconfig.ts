@@ -1,6 +1,6 @@
 /** The `auth-provider` of a kubeconfig in an installed package, where its library is bundled. */
 import { startApiServer } from '@k8sop/apiserver';
-import type { EmptyProject, Outcome } from './empty-project.ts';
+import type { EmptyProject, Outcome } from '../../cli/test/empty-project.ts';
 
 /** Prints the name of the namespace `default`, from an API server that accepts only the provider's token. */
 export async function readWithOidc(project: EmptyProject, scope: 'k8sop' | '@k8sop'): Promise<Outcome> {

@@ -4,12 +4,22 @@ import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
-import { checkout, EmptyProject, mustRun, pnpm, run } from './empty-project.ts';
+import { checkout, EmptyProject, mustRun, pnpm, run } from '../../cli/test/empty-project.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
 import { ReplicatedCounter } from './replicated-counter.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
-const names = ['apiserver', 'builders', 'discovery-dns', 'operator', 'raft-core', 'raft-grpc', 'raft-level', 'runtime'];
+const names = [
+  'apiserver',
+  'builders',
+  'cli',
+  'discovery-dns',
+  'operator',
+  'raft-core',
+  'raft-grpc',
+  'raft-level',
+  'runtime',
+];
 const passed = { code: 0, stderr: '' };
 
 describe('the separate packages', { timeout: 300_000 }, () => {

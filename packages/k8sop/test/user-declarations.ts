@@ -2,7 +2,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import type { EmptyProject } from './empty-project.ts';
+import type { EmptyProject } from '../../cli/test/empty-project.ts';
 import { fromRoot } from './new-operator.ts';
 
 /** Writes `library.ts`. Returns its declarations, and the errors of emitting and of importing them. */

@@ -53,7 +53,7 @@ async function attachDebugger(port: number): Promise<string> {
 it('shows admissions, masked values, type errors, removed samples and a loop, and keeps the port of the debugger', async () => {
   const folder = await createProject();
   const [port = 0] = await freePorts(1);
-  const k8sop = ['--conditions=@k8sop/source', join(checkout, 'packages/k8sop/src/bin/k8sop.ts')];
+  const k8sop = ['--conditions=@k8sop/source', join(checkout, 'packages/cli/src/bin/k8sop.ts')];
   await using dev = new DevSession(folder, k8sop, `--inspect=${port}`);
   await dev.prints(/default\/shop CREATE of Site allowed by \/validate\/sites\.example\.com/);
   await dev.prints(/default\/shop reconciled in \d+ ms, because it was created\n {2}Deployment shop +created/);

@@ -17,13 +17,7 @@ const write = async (name: string, text: string): Promise<string> => {
   return join(folder, name);
 };
 const k8sop = (...args: string[]): Promise<Outcome> =>
-  run(
-    folder,
-    process.execPath,
-    '--conditions=@k8sop/source',
-    join(checkout, 'packages/k8sop/src/bin/k8sop.ts'),
-    ...args,
-  );
+  run(folder, process.execPath, '--conditions=@k8sop/source', join(checkout, 'packages/cli/src/bin/k8sop.ts'), ...args);
 
 const operator = await write(
   'operator.mjs',

@@ -12,7 +12,7 @@ it('gives the operator ctx.replicated', async () => {
     join(folder, 'shop.yaml'),
     '{ apiVersion: shop.example.com/v1, kind: Shop, metadata: { name: a }, spec: {} }',
   );
-  const k8sop = ['--conditions=@k8sop/source', join(checkout, 'packages/k8sop/src/bin/k8sop.ts')];
+  const k8sop = ['--conditions=@k8sop/source', join(checkout, 'packages/cli/src/bin/k8sop.ts')];
   const operator = join(import.meta.dirname, 'fixtures/replicated-operator.ts');
   const outcome = await run(folder, process.execPath, ...k8sop, 'dev', operator, '--once', '--samples', 'shop.yaml');
   expect(outcome).toMatchObject({ code: 0, stdout: expect.stringContaining('default/a reconciled') });
