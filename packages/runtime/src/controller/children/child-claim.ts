@@ -27,9 +27,6 @@ export interface ChildClaimPorts {
 /** How an existing object became a child. */
 export type Takeover = 'reclaimed' | 'adopted';
 
-/** `onDelete` applies a former child, which an orphan deletion has left. Owning it again would delete it with the owner. */
-export class OrphanedChild extends Error {}
-
 export class ChildClaim {
   readonly #ports: ChildClaimPorts;
   readonly #parent: Parent;
@@ -48,9 +45,14 @@ export class ChildClaim {
 
   /**
    * Admits an apply as a child. `present`: the object before the write, undefined when it is to be created.
-   * @throws RuntimeError `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`; `OrphanedChild`.
+   * Returns `orphaned` if `onDelete` applies a former child, which an orphan deletion has left.
+   * @throws RuntimeError `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`
    */
-  async admit(kind: ResourceKind, present: KubeObject | undefined, actor: Actor): Promise<Takeover | undefined> {
+  async admit(
+    kind: ResourceKind,
+    present: KubeObject | undefined,
+    actor: Actor,
+  ): Promise<Takeover | 'orphaned' | undefined> {
     const { owner, existence } = this.#parent;
     if (present === undefined) {
       await existence.assertExists();
@@ -59,7 +61,7 @@ export class ChildClaim {
     const { holder, claim, write } = await this.#access(present, actor);
     if (holder !== undefined) throw ownerTaken(present, holder, write);
     if (claim === undefined) throw adoptionRejected({ kind, present, owner, fieldManager: actor.spec.fieldManager });
-    if (claim === 'orphaned') throw new OrphanedChild();
+    if (claim === 'orphaned') return claim;
     if (claim === 'owned') return undefined;
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
     // its successor.

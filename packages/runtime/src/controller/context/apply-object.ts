@@ -1,27 +1,31 @@
-/** `ctx.apply`: decides whether an object is a child, marks and admits it, and reports what the write has taken over. */
-import { hash } from 'node:crypto';
+/** `ctx.apply`: decides whether an object is a child, sends it as `child-plan.ts` has planned, and reports what the write has taken over. */
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { keyOf, keyTextOf, type ObjectKey, objectId } from '../../object/object-key.ts';
+import { keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isKept, refersToKind } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import { derivedManager } from '../../write/field-set.ts';
-import type { ApplyOutcome, ApplyRequest, ApplyResult } from '../../write/object-writer.ts';
-import { adoptFields } from '../children/adopted-fields.ts';
-import { type ChildClaim, OrphanedChild, type Takeover } from '../children/child-claim.ts';
+import type { ApplyRequest, ApplyResult } from '../../write/object-writer.ts';
+import {
+  type Applied,
+  type Checks,
+  ChildAdmission,
+  type Children,
+  type PlannedChild,
+  type Rejected,
+} from '../children/child-admission.ts';
+import type { Takeover } from '../children/child-claim.ts';
 import { isOwnedKind, type Parent } from '../children/child-deletion.ts';
-import { asKept, canReference, hasEarlierManager, isSelfOrOwner, withOwner } from '../children/child-ownership.ts';
+import { hasEarlierManager, isSelfOrOwner } from '../children/child-ownership.ts';
+import { planChild } from '../children/child-plan.ts';
 import { isImmutable } from '../children/child-replacement.ts';
-import type { GroupChildren } from '../children/group-children.ts';
-import type { InventoryWriter } from '../children/inventory-writer.ts';
-import { isKeptAfter } from '../children/keep-rules.ts';
-import type { KeptChildren } from '../children/kept-children.ts';
-import { accessTo, isOwn } from '../children/object-access.ts';
+import { accessTo, type Actor } from '../children/object-access.ts';
 import { adoptionConflict, notReplaced } from '../children/ownership-errors.ts';
 import { type ControllerSpec, declaresUse } from '../controller-spec.ts';
 import { reportConflicts } from '../diagnostics/conflict-report.ts';
 import type { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
 import { includesKind } from '../kinds-in.ts';
+import { noteShared } from '../report/shared-children.ts';
 import type { AnyKind, ApplyOptions, HandlerContext } from './context.ts';
 import type { ContextEnvironment } from './context-environment.ts';
 import type { ReconcileFacts } from './reconcile-facts.ts';
@@ -32,25 +36,12 @@ export interface Reconcile extends Parent, Pick<ReconcileFacts, 'active'> {
   readonly advice: ReconcileAdvice;
 }
 
-/** What the reconcile knows and records about its children. */
-interface Children {
-  readonly claim: ChildClaim;
-  readonly inventory: InventoryWriter;
-  readonly groups: GroupChildren;
-  readonly kept: KeptChildren;
-}
-
 export type Target = Required<Pick<ApplyRequest<KubeObject>, 'kind' | 'desired' | 'isFresh'>>;
 
 interface InheritedTarget extends Target {
   /** The existing object, if a field manager in `.adoptFrom()` has written it. */
   readonly inherited: KubeObject | undefined;
 }
-
-type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead' | 'supersedes'>;
-
-/** The read before an apply has shown an annotation `k8sop.dev/keep` that no cache had. */
-class KeptByHand extends Error {}
 
 export class ObjectApplier {
   readonly #environment: ContextEnvironment;
@@ -79,8 +70,7 @@ export class ObjectApplier {
     const isChild = options.owned !== false && !isSelfOrOwner(desired, this.#object);
     if (!isChild && options.owned !== false) this.#assertNoOwnerInGroups(desired);
     if (!isChild) return this.#applyUnowned(target, options);
-    const keeps = isKeptAfter(desired, this.#children.kept.stateOf(desired), this.#environment.spec);
-    return this.#applyChild(target, options, keeps);
+    return this.#applyChild(target, options, this.#children.kept.stateOf(desired));
   }
 
   /** Users write both the manifests and their object's owner references. Together, these would bypass the rules for children. */
@@ -92,76 +82,58 @@ export class ObjectApplier {
     );
   }
 
-  /** `keeps`: whether the child gets the marks of a kept child. */
-  async #applyChild(target: InheritedTarget, options: ApplyOptions, keeps: boolean): Promise<KubeObject> {
-    const { spec, replacement, formerChildren } = this.#environment;
-    const { claim, kept } = this.#children;
-    const { kind, inherited } = target;
-    const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
-    const group = includesKind(spec.ownedGroups, kind) ? this.#children.groups : undefined;
-    const owned = keeps ? asKept(target.desired, this.#object) : withOwner(target.desired, this.#object, spec);
-    const marked = group?.withPartOf(owned) ?? owned;
-    const desired = onImmutable === 'fail' ? marked : replacement.scaled(marked);
-    const { namespace } = desired.metadata;
-    const isOursToDelete = !keeps && !canReference(this.#object, namespace);
-    const inventory = group ?? (isOursToDelete ? this.#children.inventory : undefined);
-    const mustRead = !adoptExisting || group !== undefined; // only a read leads to `admit`, which stores the entry
-    group?.beforeApply(kind);
-    const key = keyOf(desired);
-    const actor = { ...claim.actor(adoptExisting ? 'any' : 'own'), keeps: isKept(desired) };
-    let existing: KubeObject | undefined;
-    let takeover: Takeover | undefined;
-    const admit = async (present: KubeObject | undefined): Promise<void> => {
-      if (!keeps && isKeptAfter(desired, present, spec)) throw new KeptByHand();
-      if (onImmutable !== 'fail') replacement.assertNotTerminating(present);
-      if (present?.metadata.uid !== existing?.metadata.uid) takeover = undefined;
-      else if (existing !== undefined) formerChildren.note(existing); // the cache is behind
-      existing = present;
-      const taken = await claim.admit(kind, present, actor);
-      takeover = taken ?? takeover;
-      if (keeps) await kept.keepContainersOf(kind, desired);
-      await inventory?.add(kind, key);
-      if (taken !== undefined && present !== undefined) await claim.replaceRestoredReference(kind, present);
-    };
-    const forces = { isOwn: (present: KubeObject): boolean => isOwn(present, actor) };
-    let object: KubeObject;
-    try {
-      if (inherited !== undefined) {
-        await admit(inherited);
-        // The takeover removes the earlier manager, which was the proof of ownership.
-        if (takeover === 'reclaimed') formerChildren.note(inherited, this.#object.metadata.uid);
-        const { finalizers } = desired.metadata;
-        await adoptFields(this.#environment, kind, inherited, actor, { ...this.#reconcile.write, finalizers });
-      }
-      ({ object } = await this.#send({ ...target, desired }, options, { admit, ...forces, mustRead }));
-    } catch (rejection) {
-      if (rejection instanceof KeptByHand) return this.#applyChild(target, options, true);
-      if (rejection instanceof OrphanedChild) return this.#applyUnowned(target, options, forces);
-      if (takeover === 'adopted' && existing !== undefined && isRuntimeError(rejection, 'APPLY_CONFLICT'))
-        throw adoptionConflict(rejection, {
-          kind,
-          present: existing,
-          owner: this.#object,
-          fieldManager: spec.fieldManager,
-        });
-      if (keeps || (existing !== undefined && isKept(existing))) {
-        throw onImmutable !== 'fail' && existing !== undefined ? notReplaced(rejection) : rejection;
-      }
-      if (onImmutable !== 'fail') {
-        const change = { kind, desired, present: existing, actor, onImmutable, rejection };
-        return replacement.replace(change, this.#reconcile.write);
-      }
-      if (isImmutable(rejection)) this.#reconcile.advice.onImmutableChild(kind);
-      throw rejection;
+  /** `live`: the existing object, as far as it is known. */
+  async #applyChild(target: InheritedTarget, options: ApplyOptions, live: KubeObject | undefined): Promise<KubeObject> {
+    const child = this.#plan(target, options, live);
+    const admission = new ChildAdmission(this.#environment, this.#reconcile, this.#children, child);
+    if (child.inventory === 'groups') this.#children.groups.beforeApply(child.kind);
+    const result = await admission.run((checks) => this.#send({ ...target, desired: child.desired }, options, checks));
+    switch (result.type) {
+      case 'applied':
+        return this.#finish(child, admission, result);
+      case 'keptByHand':
+        return this.#applyChild(target, options, result.present);
+      case 'orphaned': // owning it again would delete it with the owner
+        return this.#applyUnowned(target, options, { isOwn: admission.isOwn });
+      case 'rejected':
+        return this.#replaceOrFail(child, admission.actor, result);
     }
-    object = await kept.afterApply({ kind, seen: object }, keeps);
-    if (onImmutable !== 'fail') replacement.created(object);
+  }
+
+  #plan(
+    { kind, desired, inherited }: InheritedTarget,
+    options: ApplyOptions,
+    live: KubeObject | undefined,
+  ): PlannedChild {
+    const { spec, replacement } = this.#environment;
+    const plan = planChild({ spec, owner: this.#object, manifest: desired, options, live });
+    const marked = plan.inventory === 'groups' ? this.#children.groups.withPartOf(plan.desired) : plan.desired;
+    return { ...plan, kind, inherited, desired: plan.onImmutable === 'fail' ? marked : replacement.scaled(marked) };
+  }
+
+  async #finish(child: PlannedChild, admission: ChildAdmission, applied: Applied): Promise<KubeObject> {
+    const { spec, replacement, formerChildren } = this.#environment;
+    const { kind, desired, keeps } = child;
+    const object = await this.#children.kept.afterApply({ kind, seen: applied.object }, keeps);
+    if (child.onImmutable !== 'fail') replacement.created(object);
     if (!isWatchedWhole(spec, kind)) formerChildren.note(object);
-    await this.#reportChild(kind, object, takeover);
-    if (inventory === undefined) return object;
-    await inventory.add(kind, key); // also after an apply that was not sent, in case the annotation was removed
-    if (isOursToDelete) await this.#reconcile.advice.onChildElsewhere(kind, namespace);
+    await this.#reportChild(kind, object, applied.takeover);
+    await admission.addToInventory(); // also after an apply that was not sent, in case the annotation was removed
+    if (child.isOursToDelete) await this.#reconcile.advice.onChildElsewhere(kind, desired.metadata.namespace);
     return object;
+  }
+
+  async #replaceOrFail(child: PlannedChild, actor: Actor, { rejection, present, takeover }: Rejected): Promise<never> {
+    const { spec, replacement } = this.#environment;
+    const { kind, desired, keeps, onImmutable } = child;
+    if (takeover === 'adopted' && present !== undefined && isRuntimeError(rejection, 'APPLY_CONFLICT'))
+      throw adoptionConflict(rejection, { kind, present, owner: this.#object, fieldManager: spec.fieldManager });
+    if (keeps || (present !== undefined && isKept(present)))
+      throw onImmutable !== 'fail' && present !== undefined ? notReplaced(rejection) : rejection;
+    if (onImmutable !== 'fail')
+      return replacement.replace({ kind, desired, present, actor, onImmutable, rejection }, this.#reconcile.write);
+    if (isImmutable(rejection)) this.#reconcile.advice.onImmutableChild(kind);
+    throw rejection;
   }
 
   async #reportChild(kind: ResourceKind, child: KubeObject, takeover: Takeover | undefined): Promise<void> {
@@ -189,20 +161,8 @@ export class ObjectApplier {
       ...(mayRead ? { admit: (present) => this.#children.claim.admitUnowned(present) } : {}),
     });
     this.#environment.formerChildren.forget(object);
-    if (!isSelf && undoneBy === undefined) this.#noteShared(desired, outcome);
+    if (!isSelf && undoneBy === undefined) noteShared(this.#environment, this.#reconcile, desired, outcome);
     return object;
-  }
-
-  /** Reconciled objects that apply different manifests to one object undo each other, and a watch of it would make that a hot loop. */
-  #noteShared(desired: KubeObject, outcome: ApplyOutcome): void {
-    const { spec, sharedApplies } = this.#environment;
-    const id = `${keyTextOf(this.#object)}|${objectId(desired)}`;
-    const digest = outcome === 'updated' ? hash('sha256', JSON.stringify(desired), 'base64') : '';
-    if (digest !== '' && sharedApplies.get(id) === digest) {
-      const manager = `${spec.fieldManager}, for another ${spec.kind.kind}`;
-      this.#reconcile.active.noteRestored({ kind: desired.kind, object: keyTextOf(desired), manager });
-    }
-    sharedApplies.set(id, digest);
   }
 
   #send(

@@ -1,0 +1,58 @@
+/**
+ * How a manifest is applied as a child: its marks, and where its owner lists it. Pure; `apply-object.ts` sends it. The first row that fits
+ * decides.
+ *
+ * | The child                         | Its marks       | `isOursToDelete` | `inventory` in `kindsIn` | `inventory` otherwise |
+ * |-----------------------------------|-----------------|------------------|--------------------------|-----------------------|
+ * | 1. is kept (`keep-rules.ts`)      | owner labels    | false            | `groups`                 | none                  |
+ * | 2. may have an owner reference    | owner reference | false            | `groups`                 | none                  |
+ * | 3. is declared, so it is found    | owner labels    | true             | `groups`                 | `keys`                |
+ * | 4. would be left behind           | `OWNER_SCOPE`   |                  |                          |                       |
+ */
+import type { KubeObject } from '../../object/kube-object.ts';
+import type { ApplyOptions, OnImmutable } from '../context/context.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import { includesKind } from '../kinds-in.ts';
+import { asKept, canReference, type ChildScope, withOwner } from './child-ownership.ts';
+import { isKeptAfter } from './keep-rules.ts';
+
+export interface ChildFacts {
+  readonly spec: ChildScope & Pick<ControllerSpec, 'fieldManager' | 'adoptExisting'>;
+  readonly owner: KubeObject;
+  readonly manifest: KubeObject;
+  readonly options: ApplyOptions;
+  /** The existing object, as far as it is known. Someone may have annotated it by hand. */
+  readonly live: KubeObject | undefined;
+}
+
+export interface ChildPlan {
+  /** The manifest with the marks of its owner. */
+  readonly desired: KubeObject;
+  readonly keeps: boolean;
+  /** Whether the owner's finalizer has to delete the child. */
+  readonly isOursToDelete: boolean;
+  /** Whether the owner lists the child by its resource and namespace (`groups`), or by its key. */
+  readonly inventory: 'groups' | 'keys' | undefined;
+  /** Which existing objects may become the child. */
+  readonly claims: 'own' | 'any';
+  /** Whether the apply fails if it may not read the object. Only a read leads to the admission, which stores the entry of `groups`. */
+  readonly mustRead: boolean;
+  readonly onImmutable: OnImmutable;
+}
+
+/** @throws RuntimeError `OWNER_SCOPE`; `OPTION_INVALID` for a wrong value of `k8sop.dev/keep`. */
+export function planChild({ spec, owner, manifest, options, live }: ChildFacts): ChildPlan {
+  const { onImmutable = 'fail', adoptExisting = spec.adoptExisting ?? true } = options;
+  const isInGroups = includesKind(spec.ownedGroups, manifest);
+  const keeps = isKeptAfter(manifest, live, spec);
+  const isOursToDelete = !keeps && !canReference(owner, manifest.metadata.namespace);
+  return {
+    desired: keeps ? asKept(manifest, owner) : withOwner(manifest, owner, spec),
+    keeps,
+    isOursToDelete,
+    inventory: isInGroups ? 'groups' : isOursToDelete ? 'keys' : undefined,
+    claims: adoptExisting ? 'any' : 'own',
+    mustRead: !adoptExisting || isInGroups,
+    onImmutable,
+  };
+}
