@@ -55,9 +55,8 @@ export type {
 // For implementers
 export { describeFields, type FieldChange, fieldChanges, fieldName } from './object/field-changes.ts';
 export { contentChanges, heldPods, rollsPods, statusChanges } from './object/object-changes.ts';
-export { describeLoop } from './controller/report/loop-detector.ts';
 export { observeWrites } from './controller/report/observe-writes.ts';
-export { describeAction, titleOf as reportedTitle } from './controller/report/reconcile-report.ts';
+export { describeAction, describeLoop, titleOf as reportedTitle } from './controller/report/reconcile-report.ts';
 export { devChannelName, type ReportWithValues } from './controller/report/reconcile-reporter.ts';
 export { type Clock, sleep, systemClock, type Timer } from './clock.ts';
 export type { LogFields, Logger } from './logger.ts';

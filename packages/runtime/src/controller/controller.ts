@@ -41,6 +41,7 @@ import { DegradedCondition } from './status/degraded-condition.ts';
 import { Workers } from './loop/workers.ts';
 import { Pause } from './loop/pause.ts';
 import { type ConditionCount, conditionCounts } from './diagnostics/condition-counts.ts';
+import { LoopDetector } from './report/loop-detector.ts';
 import { observeWrites } from './report/observe-writes.ts';
 import { ReconcileReporter } from './report/reconcile-reporter.ts';
 
@@ -148,14 +149,15 @@ export class Controller {
       childCaches: () => [...this.#sources.owned, ...this.#triggerWatches.childCaches],
     };
     const pause: Pause = new Pause(environment);
-    const reporter: ReconcileReporter = new ReconcileReporter({ ...environment, sources: this.#sources });
+    const loops = new LoopDetector({ ...environment, sources: this.#sources });
+    const reporter: ReconcileReporter = new ReconcileReporter({ ...environment, loops, sources: this.#sources });
     const failures = new FailureReport({ ...environment, sources: this.#sources });
     const degraded =
       spec.degradedCondition === true
         ? new DegradedCondition({ ...environment, failures, sources: this.#sources })
         : undefined;
     const reconciler = new Reconciler(environment, this.#sources, pause);
-    this.#workers = new Workers({ ...parts, reporter, failures, degraded, reconciler });
+    this.#workers = new Workers({ ...parts, reporter, loops, failures, degraded, reconciler });
   }
 
   /** Acquires informers and fills the queue; returns immediately, before anything has synced. */

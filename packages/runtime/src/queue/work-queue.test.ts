@@ -54,7 +54,7 @@ describe('another client that reverts what a reconcile restores', () => {
       const startedMs = clock.nowMs();
       while (queue.tryTake() === undefined) clock.advance(100);
       waits.push(clock.nowMs() - startedMs);
-      queue.restored('a', { objects: ['Deployment x'] });
+      queue.looped('a', { objects: ['Deployment x'] });
       queue.done('a', again);
       queue.add('a', { trigger: child });
     }
@@ -63,7 +63,7 @@ describe('another client that reverts what a reconcile restores', () => {
     expect(keysOf(drain(queue))).toEqual(['a']);
   });
 
-  it('delays the event of any other object by at most 2 s, whichever children are contested', () => {
+  it('delays the event of any other object by at most 2 s, whichever children are in a loop', () => {
     const rounds = fc.array(fc.tuple(fc.subarray(['x', 'y', 'z'], { minLength: 1 }), fc.nat(12_000)), { minLength: 1 });
     fc.assert(
       fc.property(rounds, fc.constantFrom(['primary', 'x'], ['x', 'primary']), (history, [during, later]) => {
@@ -73,7 +73,7 @@ describe('another client that reverts what a reconcile restores', () => {
         for (const [names, pauseMs] of history) {
           clock.advance(pauseMs);
           queue.add('a', { trigger: { ...child, name: during } });
-          queue.restored('a', { objects: names.map((name) => `Deployment ${name}`) });
+          queue.looped('a', { objects: names.map((name) => `Deployment ${name}`) });
           queue.done('a', again);
           queue.add('a', { trigger: { ...child, name: later } });
           clock.advance(2_000);
@@ -89,7 +89,7 @@ describe('another client that reverts what a reconcile restores', () => {
     drain(queue);
     for (let round = 0; round < 6; round++) {
       clock.advance(4_000);
-      queue.restored('a', { objects: ['Deployment x', 'Deployment y'] });
+      queue.looped('a', { objects: ['Deployment x', 'Deployment y'] });
     }
     queue.done('a', again);
     queue.add('a', { trigger: { ...child, name } });
@@ -104,7 +104,7 @@ describe('another client that reverts what a reconcile restores', () => {
     queue.add('a', { trigger: event });
     const delays: unknown[] = [];
     for (let second = 0; second < 8; second++) {
-      delays.push(queue.restored('a', { objects: ['Deployment x'] })?.delayMs);
+      delays.push(queue.looped('a', { objects: ['Deployment x'] })?.delayMs);
       clock.advance(1_000);
     }
     expect(delays.filter(Boolean)).toEqual([400, 800, 1_600, 3_200]);
@@ -118,7 +118,7 @@ describe('another client that reverts what a reconcile restores', () => {
       const startedMs = clock.nowMs();
       while (queue.tryTake() === undefined) clock.advance(100);
       waits.push(clock.nowMs() - startedMs);
-      queue.restored('a', { objects: ['Deployment x'] });
+      queue.looped('a', { objects: ['Deployment x'] });
       queue.done('a', { ...again, afterMs: 100 });
     }
     expect(waits).toEqual([0, 100, 400, 800, 1_600]);
@@ -137,12 +137,12 @@ describe('another client that reverts what a reconcile restores', () => {
     expect(keysOf(drain(queue))).toEqual(['a']);
   });
 
-  it('one edit of each of several objects is not a fight', () => {
+  it('one edit of each of several objects is not a loop', () => {
     const { clock, queue } = queueOf();
     for (const name of ['x', 'y', 'z', 'u', 'v']) {
       queue.add('a', { trigger: { ...child, name } });
       expect(keysOf(drain(queue))).toEqual(['a']);
-      expect(queue.restored('a', { objects: [`Deployment ${name}`] })).toBeUndefined();
+      expect(queue.looped('a', { objects: [`Deployment ${name}`] })).toBeUndefined();
       queue.done('a', again);
       clock.advance(200);
     }
@@ -153,7 +153,7 @@ describe('another client that reverts what a reconcile restores', () => {
     for (let round = 0; round < 5; round++) {
       queue.add('a', { trigger: child });
       expect(keysOf(drain(queue))).toEqual(['a']);
-      expect(queue.restored('a', { objects: ['Deployment x'] })).toBeUndefined();
+      expect(queue.looped('a', { objects: ['Deployment x'] })).toBeUndefined();
       queue.done('a', again);
       clock.advance(11_000);
     }

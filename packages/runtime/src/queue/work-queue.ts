@@ -22,15 +22,15 @@ import { DueKeys } from './due-keys.ts';
 import { MinHeap } from './min-heap.ts';
 import { Pacing, type PacingOptions } from './pacing.ts';
 import {
-  afterRestoring,
+  afterRound,
   delayedUntilMs,
-  fightDelayUntilMs,
+  loopDelayUntilMs,
   isOfOthers,
   isOver,
   type EventDelay,
   delayUntil,
-  type LongestFight,
-  type Restoration,
+  type LongestLoop,
+  type LoopRound,
 } from './event-delay.ts';
 import { mergeTriggers, type Trigger } from './trigger.ts';
 
@@ -213,14 +213,14 @@ export class WorkQueue {
   }
 
   /**
-   * Before `done`: the reconcile has restored objects. When that happens to the same one again soon, its further changes wait, each time
+   * Before `done`: the reconcile has had to write objects again. When that happens to the same one again soon, its further changes wait, each time
    * twice as long, up to the longest backoff (`event-delay.ts`). Returns the longest such delay, undefined for the first time.
    */
-  restored(key: string, restoration: Restoration): LongestFight | undefined {
+  looped(key: string, round: LoopRound): LongestLoop | undefined {
     const entry = this.#entries.get(key);
     if (entry === undefined) return undefined;
-    const limits = { nowMs: this.#clock.nowMs(), capMs: Math.min(this.#backoffCapMs, restoration.capMs ?? Infinity) };
-    const { eventDelay, longest } = afterRestoring(entry.eventDelay, restoration, limits);
+    const limits = { nowMs: this.#clock.nowMs(), capMs: Math.min(this.#backoffCapMs, round.capMs ?? Infinity) };
+    const { eventDelay, longest } = afterRound(entry.eventDelay, round, limits);
     entry.eventDelay = eventDelay;
     const { request } = entry;
     if (request !== undefined) {
@@ -395,7 +395,7 @@ export class WorkQueue {
     if (atMs !== undefined) this.#followWallClock();
     const wantedMs = atMs === undefined ? nowMs + afterMs : Math.max(nowMs, nowMs + atMs - this.#clock.wallMs());
     const pending = entry.request;
-    this.#requestWhileIdle(entry, Math.max(wantedMs, fightDelayUntilMs(entry.eventDelay)), trigger, priority);
+    this.#requestWhileIdle(entry, Math.max(wantedMs, loopDelayUntilMs(entry.eventDelay)), trigger, priority);
     if (atMs !== undefined && pending === undefined) (entry.request as Request).atMs = atMs;
   }
 
@@ -412,7 +412,7 @@ export class WorkQueue {
     for (const entry of this.#entries.values()) {
       const { request } = entry;
       if (request?.atMs === undefined) continue;
-      request.readyAtMs = Math.max(request.atMs - offsetMs, fightDelayUntilMs(entry.eventDelay));
+      request.readyAtMs = Math.max(request.atMs - offsetMs, loopDelayUntilMs(entry.eventDelay));
       request.score = request.readyAtMs;
       this.#place(entry);
     }

@@ -1,6 +1,6 @@
 /**
  * Observes all reconciles of a plan: which are in progress, which failed, and which repeat without time passing. It also stops the
- * reconciles that would keep a plan from ending.
+ * reconciles that would keep a plan from ending. The runtime's `loop-detector.ts` lists all loops.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { tracingChannel } from 'node:diagnostics_channel';
@@ -20,7 +20,7 @@ import { replicatedReason, scopeId, type Unknowns } from './unknowns.ts';
 /** A few reconciles of one object at the same instant are normal: one for each step, and for each child that changes. */
 const normalReconciles = 3;
 /** This many more are a loop, if no other object has had a normal reconcile in the meantime. */
-const loopReconciles = 20;
+const maxRepeatsPerInstant = 20;
 
 export interface ObjectRecord {
   /** What the last reconcile threw. */
@@ -91,9 +91,9 @@ export class ReconcileMonitor {
     return async (ctx) => {
       const id = scopeId(currentReconcile());
       const record = this.#recordOf(id);
-      if (record.repeats > loopReconciles) {
+      if (record.repeats > maxRepeatsPerInstant) {
         // Polling without a delay is wasteful, but ends once time passes.
-        if (record.repeatedWrites < loopReconciles / 2)
+        if (record.repeatedWrites < maxRepeatsPerInstant / 2)
           throw new RequeueError('polls without a delay', { after: '1s' });
         record.stopped = 'loops';
       }

@@ -10,10 +10,8 @@ import type { Clock } from '../../clock.ts';
 import { isRuntimeError, type RuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
-import { keyTextOf, parseKey } from '../../object/object-key.ts';
-import { briefDelayMs, fightId, isOfOthers } from '../../queue/event-delay.ts';
-import type { Trigger, TriggerReason } from '../../queue/trigger.ts';
+import { parseKey } from '../../object/object-key.ts';
+import type { TriggerReason } from '../../queue/trigger.ts';
 import {
   backgroundPriority,
   type QueueItem,
@@ -23,7 +21,6 @@ import {
 } from '../../queue/work-queue.ts';
 import { jitter, type Random } from '../../random.ts';
 import { TurnBudget } from '../../turn-budget.ts';
-import type { Undone } from '../../write/object-writer.ts';
 import { ActiveReconcile } from './active-reconcile.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
@@ -34,6 +31,7 @@ import { objectDeleted } from '../context/object-existence.ts';
 import { outcomeOfAction, outcomeOfError, type ReconcileOutcome, resultOf } from './reconcile-outcome.ts';
 import type { DegradedCondition } from '../status/degraded-condition.ts';
 import { asError } from './thrown-value.ts';
+import type { LoopDetector } from '../report/loop-detector.ts';
 import type { ReconcileReporter } from '../report/reconcile-reporter.ts';
 import { type EndedReconcile, type Settled, traceReconcile } from './trace-reconcile.ts';
 
@@ -42,6 +40,7 @@ export interface WorkersOptions {
   readonly queue: WorkQueue;
   readonly reconciler: Reconciler;
   readonly reporter: ReconcileReporter;
+  readonly loops: LoopDetector;
   readonly failures: FailureReport;
   /** Undefined unless the operator has turned the condition on. */
   readonly degraded: DegradedCondition | undefined;
@@ -59,8 +58,6 @@ const requeueJitter = 0.1;
 /** Workers yield to timers and sockets after this much uninterrupted work. */
 const turnBudgetMs = 1;
 const pausedRetryMs = 200;
-const sameNameHint =
-  'another process writes under the same name, unless the handler patches what it applies; give each controller of the kind its own name with .named()';
 
 export class Workers {
   readonly #options: WorkersOptions;
@@ -137,7 +134,7 @@ export class Workers {
 
   /** One pass of the loop. Returns false when the queue is closed or `stop` has aborted. */
   async #processNextItem(leadership: Leadership, stop: AbortSignal, onStuck: () => void): Promise<boolean> {
-    const { queue, spec, random, reporter, failures, degraded } = this.#options;
+    const { queue, spec, random, reporter, loops, failures, degraded } = this.#options;
     const item = await queue.take({ signal: stop }).catch(() => undefined);
     if (item === undefined) return false;
 
@@ -153,8 +150,7 @@ export class Workers {
     if (stuckReport !== undefined) await stuckReport;
     if (degraded !== undefined) outcome = await degraded.update(item, outcome, leadership);
     this.#end(reconcile, outcome);
-    if (reconcile.restored.length > 0) this.#reportFight(item, reconcile.restored);
-    else this.#reportOwnLoop(item, reconcile.recreated);
+    loops.delay(item, reconcile);
 
     let next: QueueOutcome;
     switch (outcome.type) {
@@ -201,7 +197,7 @@ export class Workers {
       failures.forget(item.key);
       reporter.log(report);
     }
-    if (report.loop !== undefined) reporter.warnOfLoop(report, report.loop, leadership);
+    loops.warn(reconcile, leadership);
     this.#noteIdle();
     return true;
   }
@@ -254,45 +250,6 @@ export class Workers {
     for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 
-  #reportFight({ key, triggers }: QueueItem, restored: readonly Undone[]): void {
-    const { spec, queue, logger } = this.#options;
-    const byId = new Map(restored.map((undone) => [fightId(undone.kind, undone.object), undone]));
-    const own = triggers.some(({ reason }) => reason === 'updated') ? fightId(spec.kind.kind, key) : undefined;
-    const longest = queue.restored(key, { objects: [...byId.keys()], own });
-    if (longest === undefined) return;
-    const { kind, object, manager } = byId.get(longest.object) as Undone;
-    const fields = {
-      key,
-      kind,
-      object,
-      manager: manager || 'a client that deletes it',
-      delayMs: Math.round(longest.delayMs),
-      ...(manager === spec.fieldManager ? { remedy: sameNameHint } : {}),
-    };
-    logger.warn('another client undoes what this controller writes; the next reconcile waits', fields);
-  }
-
-  /**
-   * Only a child's own events make a loop. The spec or a watched object may switch a child on and off as often as it likes. A handler
-   * that replaces a pod after each eviction looks the same, so the delay is brief, and is counted apart from a fight over that child.
-   */
-  #reportOwnLoop({ key, triggers }: QueueItem, recreated: readonly KubeObject[]): void {
-    const child = recreated.find((one) => triggers.some((trigger) => isEventOf(trigger, one)));
-    if (child === undefined || !triggers.every(isOfOthers)) return;
-    const { queue, logger } = this.#options;
-    const object = keyTextOf(child);
-    const loop = queue.restored(key, { objects: [`recreated ${fightId(child.kind, object)}`], capMs: briefDelayMs });
-    if (loop === undefined) return;
-    logger.warn('the handler has repeatedly deleted a child and applied it again; the next reconcile waits', {
-      key,
-      kind: child.kind,
-      object,
-      delayMs: Math.round(loop.delayMs),
-      remedy:
-        'if the child keeps failing, look at its events; otherwise the handler may call ctx.prune before its last ctx.apply, or delete a child that it applies',
-    });
-  }
-
   /** A stuck reconcile may never end, so its object shows the timeout now. Never rejects. */
   async #reportStuck(item: QueueItem, { abortReason }: ActiveReconcile, leadership: Leadership): Promise<void> {
     if (abortReason?.code !== 'RECONCILE_TIMEOUT') return;
@@ -325,10 +282,6 @@ function outcomeOf(settled: Settled, { key, abortReason }: ActiveReconcile): Rec
     // After an abort the handler's own error is a consequence; the reason of the abort is the cause.
     return outcomeOfError(abortReason ?? asError(error), parseKey(key).namespace);
   }
-}
-
-function isEventOf(trigger: Trigger, { kind, metadata }: KubeObject): boolean {
-  return trigger.kind === kind && trigger.name === metadata.name && trigger.namespace === metadata.namespace;
 }
 
 function requeue(reason: TriggerReason, afterMs: number, options: RequeueOptions): QueueOutcome {

@@ -1,79 +1,145 @@
 /**
- * Notices that the reconciles of one object keep triggering themselves: ten in a row, each triggered by a child, change the same field of
- * that child. Numbers are exempt, because a partition may count down.
+ * A loop is a series of reconciles of one object, each of which causes the next. These are all the loops that k8sop notices:
+ *
+ * | In each reconcile                                 | From round          | Delay                            | Warning                                   | Counted in              |
+ * | ------------------------------------------------- | ------------------- | -------------------------------- | ----------------------------------------- | ----------------------- |
+ * | a write is repeated that another client undid     | 2                   | doubles, up to `.errorRequeue()` | `another client undoes …`                 | `queue/event-delay.ts`  |
+ * | the same, undone by another object's reconcile    | 2                   | the same                         | the same                                  | `shared-children.ts`    |
+ * | a child is created that the handler has deleted   | 2                   | doubles, up to 2 s               | `the handler has repeatedly deleted …`    | `queue/event-delay.ts`  |
+ * | a field changes in the child that triggered it    | 10                  | none                             | `reconciles are in a loop …`, and an event | `field-streaks.ts`      |
+ * | only in a plan: anything, while time stands still | 20                  | 1 s, or the plan stops it        | the finding `loops`                       | `reconcile-monitor.ts`  |
  */
-import { type FieldChange, fieldName } from '../../object/field-changes.ts';
+import type { Leadership } from '../../leadership-gate.ts';
+import type { Logger } from '../../logger.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { formatKey, keyTextOf, parseKey } from '../../object/object-key.ts';
+import { briefDelayMs, isOfOthers, loopId } from '../../queue/event-delay.ts';
 import type { Trigger } from '../../queue/trigger.ts';
-import { fitPhrase, type ReportedLoop, titleOf } from './reconcile-report.ts';
+import type { QueueItem, WorkQueue } from '../../queue/work-queue.ts';
+import type { Undone } from '../../write/object-writer.ts';
+import type { ControllerSpec } from '../controller-spec.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { ActiveReconcile } from '../loop/active-reconcile.ts';
+import type { Sources } from '../sources/sources.ts';
+import { loopOf, nextStreaks, type Streak } from './field-streaks.ts';
+import { describeLoop, type ReportedLoop } from './reconcile-report.ts';
 import type { WrittenObject } from './write-log.ts';
 
-export const loopReconciles = 10;
-/** Bounds the memory per object. */
-const maxStreaks = 64;
-
-/** A field that each of the last reconciles has changed. */
-export interface Streak {
-  /** The title of the child. */
-  readonly child: string;
-  readonly path: string;
-  /** How many of those reconciles the child has triggered. */
-  readonly count: number;
+export interface LoopDetectorPorts {
+  readonly spec: ControllerSpec;
+  readonly queue: Pick<WorkQueue, 'looped'>;
+  readonly logger: Logger;
+  readonly recorder: EventRecorder;
+  readonly sources: Pick<Sources, 'get'>;
 }
 
-interface Reconcile {
-  readonly key: string;
-  readonly triggers: readonly Trigger[];
-  readonly written: readonly WrittenObject[];
+/** The reconciles of one object since its spec last changed. */
+interface History {
+  streaks: readonly Streak[];
+  isReported: boolean;
 }
 
-/**
- * The streaks after a reconcile. A streak ends when its field stays the same. It grows only if nothing but the changed children has
- * triggered the reconcile: a value that mirrors another object, or the time of a requeue, has a cause outside the loop.
- */
-export function nextStreaks(streaks: readonly Streak[], { key, triggers, written }: Reconcile): readonly Streak[] {
-  if (written.length === 0 || (streaks.length === 0 && !triggers.every(isOfOtherObject))) return [];
-  const byChild = Map.groupBy(written, (object) => titleOf(object, key));
-  const triggering = triggers.map((trigger) => (isOfOtherObject(trigger) ? titleOf(trigger, key) : ''));
-  const isSelfTriggered = triggering.every((child) => byChild.has(child));
-  const counted = new Set(isSelfTriggered ? triggering : []);
-  const children = new Set([...streaks.map(({ child }) => child), ...counted]);
-  return [...children]
-    .flatMap((child) => {
-      const own = streaks.filter((streak) => streak.child === child);
-      return streaksOfChild(child, own, byChild.get(child) ?? [], Number(counted.has(child)));
-    })
-    .filter(({ count }) => count > 0)
-    .sort((a, b) => b.count - a.count)
-    .slice(0, maxStreaks);
+const sameNameRemedy =
+  'another process writes under the same name, unless the handler patches what it applies; give each controller of the kind its own name with .named()';
+const recreationRemedy =
+  'if the child keeps failing, look at its events; otherwise the handler may call ctx.prune before its last ctx.apply, or delete a child that it applies';
+const fieldRemedy =
+  'apply the same value for the same spec; create a time or a random value once, and store it in the status or in a Secret';
+
+export class LoopDetector {
+  readonly #ports: LoopDetectorPorts;
+  /** By key, only for the cached objects that have had a streak. */
+  readonly #histories = new Map<string, History>();
+
+  constructor(ports: LoopDetectorPorts) {
+    this.#ports = ports;
+  }
+
+  /** The handler has returned or thrown: counts the fields that it has changed. */
+  count({ key, triggers }: QueueItem, active: ActiveReconcile, all: readonly WrittenObject[]): void {
+    const history = this.#histories.get(key);
+    if (history === undefined && all.length === 0) return;
+    // A write that another client has undone gets its own warning.
+    const written = all.filter(
+      (one) => !active.restored.some(({ kind, object }) => kind === one.kind && object === formatKey(one)),
+    );
+    const streaks = nextStreaks(history?.streaks ?? [], { key, triggers, written });
+    if (history !== undefined) history.streaks = streaks;
+    else if (streaks.length > 0 && this.#ports.sources.get(parseKey(key)) !== undefined)
+      this.#histories.set(key, { streaks, isReported: false });
+  }
+
+  /** The field of a child that keeps the reconciles of `key` in a loop. */
+  loopOf(key: string): ReportedLoop | undefined {
+    const history = this.#histories.get(key);
+    return history && loopOf(history.streaks);
+  }
+
+  /** Before the key returns to the queue: delays the next reconcile of a loop that has a delay, and logs that. */
+  delay(item: QueueItem, { restored, recreated }: ActiveReconcile): void {
+    if (restored.length > 0) this.#delayUndone(item, restored);
+    else if (recreated.length > 0) this.#delayRecreated(item, recreated);
+  }
+
+  /** Names the field of a loop that has no delay, once per object and spec. */
+  warn({ key, id: reconcileId }: ActiveReconcile, leadership: Leadership): void {
+    const history = this.#histories.get(key);
+    if (history === undefined || history.isReported) return;
+    const { logger, recorder, sources } = this.#ports;
+    const loop = loopOf(history.streaks);
+    const object = sources.get(parseKey(key));
+    if (loop === undefined || object === undefined) return;
+    history.isReported = true;
+    const fields = { key, reconcileId, ...loop, remedy: fieldRemedy };
+    logger.warn('reconciles are in a loop: each changes a child, which triggers the next', fields);
+    const message = `${describeLoop(loop)}; ${fieldRemedy}`;
+    const event = { type: 'Warning', reason: 'ReconcileLoop', message } as const;
+    void recorder.record(object, event, { signal: leadership.signal, fence: leadership });
+  }
+
+  /** The object has a new spec, or has left the cache. */
+  forget(key: string): void {
+    this.#histories.delete(key);
+  }
+
+  #delayUndone({ key, triggers }: QueueItem, undone: readonly Undone[]): void {
+    const { spec, queue, logger } = this.#ports;
+    const byId = new Map(undone.map((one) => [loopId(one.kind, one.object), one]));
+    const own = triggers.some(({ reason }) => reason === 'updated') ? loopId(spec.kind.kind, key) : undefined;
+    const longest = queue.looped(key, { objects: [...byId.keys()], own });
+    if (longest === undefined) return;
+    const { kind, object, manager } = byId.get(longest.object) as Undone;
+    logger.warn('another client undoes what this controller writes; the next reconcile waits', {
+      key,
+      kind,
+      object,
+      manager: manager || 'a client that deletes it',
+      delayMs: Math.round(longest.delayMs),
+      ...(manager === spec.fieldManager ? { remedy: sameNameRemedy } : {}),
+    });
+  }
+
+  /**
+   * Only a child's own events make a loop. The spec or a watched object may switch a child on and off as often as it likes. A handler
+   * that replaces a pod after each eviction looks the same, so the delay is brief, and is counted apart from undone writes to that child.
+   */
+  #delayRecreated({ key, triggers }: QueueItem, recreated: readonly KubeObject[]): void {
+    const child = recreated.find((one) => triggers.some((trigger) => isEventOf(trigger, one)));
+    if (child === undefined || !triggers.every(isOfOthers)) return;
+    const { queue, logger } = this.#ports;
+    const object = keyTextOf(child);
+    const loop = queue.looped(key, { objects: [`recreated ${loopId(child.kind, object)}`], capMs: briefDelayMs });
+    if (loop === undefined) return;
+    logger.warn('the handler has repeatedly deleted a child and applied it again; the next reconcile waits', {
+      key,
+      kind: child.kind,
+      object,
+      delayMs: Math.round(loop.delayMs),
+      remedy: recreationRemedy,
+    });
+  }
 }
 
-function streaksOfChild(
-  child: string,
-  streaks: readonly Streak[],
-  writes: readonly WrittenObject[],
-  increment: number,
-): readonly Streak[] {
-  const paths = writes.flatMap(({ fields }) => fields.filter((field) => !isNumber(field)).map(({ path }) => path));
-  // A patch that races with the child's own controller has an unknown effect.
-  if (paths.length === 0 && writes.some(({ action }) => action === 'unknown')) return streaks;
-  const counts = new Map(streaks.map(({ path, count }) => [path, count]));
-  return paths.map((path) => ({ child, path, count: (counts.get(path) ?? 0) + increment }));
-}
-
-export function loopOf([longest]: readonly Streak[]): ReportedLoop | undefined {
-  if (longest === undefined || longest.count < loopReconciles) return undefined;
-  return { child: longest.child, field: fitPhrase(fieldName(longest.path)) };
-}
-
-/** The loop as a sentence for an event, a plan or a terminal. */
-export function describeLoop({ child, field }: ReportedLoop): string {
-  return `each reconcile changes ${field} of ${child}, which triggers the next reconcile`;
-}
-
-function isOfOtherObject({ reason, kind }: Trigger): boolean {
-  return kind !== undefined && (reason === 'owned' || reason === 'watched');
-}
-
-function isNumber({ before, after }: FieldChange): boolean {
-  return typeof before === 'number' || typeof after === 'number';
+function isEventOf(trigger: Trigger, { kind, metadata }: KubeObject): boolean {
+  return trigger.kind === kind && trigger.name === metadata.name && trigger.namespace === metadata.namespace;
 }

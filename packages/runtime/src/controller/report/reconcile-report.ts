@@ -102,6 +102,11 @@ export function describeAction(action: ReportedAction, fields: string): string {
   }
 }
 
+/** The loop as a sentence for an event, a plan or a terminal. */
+export function describeLoop({ child, field }: ReportedLoop): string {
+  return `each reconcile changes ${field} of ${child}, which triggers the next reconcile`;
+}
+
 /** Field paths hold keys that users choose, of any length. */
 export function fitPhrase(phrase: string): string {
   return fitText(phrase, maxPhraseBytes);

@@ -1,17 +1,15 @@
-/** Makes the report of each reconcile of one controller, and shows it: in the log, to `k8sop dev`, and for a loop in an event. */
+/** Makes the report of each reconcile of one controller, and shows it: in the log, and to `k8sop dev`. */
 import { channel } from 'node:diagnostics_channel';
-import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import { describeFields } from '../../object/field-changes.ts';
 import { formatKey, parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
-import type { EventRecorder } from '../events/event-recorder.ts';
 import type { ActiveReconcile } from '../loop/active-reconcile.ts';
 import type { ReconcileOutcome } from '../loop/reconcile-outcome.ts';
 import type { Sources } from '../sources/sources.ts';
 import { describeTrigger } from './describe-trigger.ts';
-import { describeLoop, loopOf, nextStreaks, type Streak } from './loop-detector.ts';
+import type { LoopDetector } from './loop-detector.ts';
 import {
   describeAction,
   fitPhrase,
@@ -19,7 +17,6 @@ import {
   logFieldsOf,
   type ReconcileReport,
   type ReportedChange,
-  type ReportedLoop,
   titleOf,
 } from './reconcile-report.ts';
 import type { WrittenObject } from './write-log.ts';
@@ -37,21 +34,12 @@ export interface ReportWithValues {
 /** Publishes each `ReportWithValues`, and the webhooks' verdicts. It is internal, because the values may be secrets. */
 export const devChannelName = 'k8sop:dev';
 const devChannel = channel(devChannelName);
-const loopRemedy =
-  'apply the same value for the same spec; create a time or a random value once, and store it in the status or in a Secret';
 
 export interface ReconcileReporterPorts {
   readonly spec: ControllerSpec;
   readonly logger: Logger;
-  readonly recorder: EventRecorder;
+  readonly loops: LoopDetector;
   readonly sources: Pick<Sources, 'get'>;
-}
-
-/** The reconciles of one object since its spec last changed. */
-interface History {
-  readonly generation: number | undefined;
-  streaks: readonly Streak[];
-  isLoopReported: boolean;
 }
 
 /** What is known when a reconcile begins. */
@@ -61,26 +49,24 @@ export interface Beginning {
   readonly hasNewSpec: boolean | undefined;
 }
 
-const noStreaks: readonly Streak[] = [];
-
 export class ReconcileReporter {
   readonly #ports: ReconcileReporterPorts;
-  /** By key, for cached objects only. */
-  readonly #histories = new Map<string, History>();
+  /** By key, for cached objects only: the generation at the last reconcile. */
+  readonly #generations = new Map<string, number>();
 
   constructor(ports: ReconcileReporterPorts) {
     this.#ports = ports;
   }
 
   begin(item: QueueItem, active: ActiveReconcile): Beginning {
-    const object = this.#ports.sources.get(parseKey(item.key));
+    const { key, triggers } = item;
+    const object = this.#ports.sources.get(parseKey(key));
     const generation = object?.metadata.generation;
-    const last = this.#histories.get(item.key);
-    const hasNewSpec = last === undefined || generation === undefined ? undefined : last.generation !== generation;
+    const last = this.#generations.get(key);
+    const hasNewSpec = last === undefined || generation === undefined ? undefined : last !== generation;
+    if (generation !== undefined && hasNewSpec !== false) this.#generations.set(key, generation);
     // A kind without a generation does not show whether an update has changed its spec.
-    const startsOver = hasNewSpec ?? (last === undefined || item.triggers.some(({ reason }) => reason === 'updated'));
-    if (object !== undefined && startsOver)
-      this.#histories.set(item.key, { generation, streaks: noStreaks, isLoopReported: false });
+    if (hasNewSpec ?? triggers.some(({ reason }) => reason === 'updated')) this.#ports.loops.forget(key);
     return { item, active, hasNewSpec };
   }
 
@@ -88,10 +74,8 @@ export class ReconcileReporter {
   end({ item, active, hasNewSpec }: Beginning, outcome: ReconcileOutcome): ReconcileReport {
     const { key, triggers } = item;
     const written = active.writes.close().map((object) => this.#withOwnStatusOnly(object, key));
-    // A fight with another client has its own warning.
-    const isUncontested = (one: WrittenObject): boolean =>
-      !active.restored.some(({ kind, object }) => kind === one.kind && object === formatKey(one));
-    const loop = this.#trackLoop(item, written.filter(isUncontested));
+    this.#ports.loops.count(item, active, written);
+    const loop = this.#ports.loops.loopOf(key);
     const report: ReconcileReport = {
       controller: this.#ports.spec.name,
       key,
@@ -105,7 +89,7 @@ export class ReconcileReporter {
     };
     if (devChannel.hasSubscribers) {
       const error = 'error' in outcome ? outcome.error : undefined;
-      const generation = this.#histories.get(key)?.generation;
+      const generation = this.#generations.get(key);
       devChannel.publish({ report, written, error, generation } satisfies ReportWithValues);
     }
     return report;
@@ -116,38 +100,10 @@ export class ReconcileReporter {
     this.#ports.logger[hasChangedObjects(report) ? 'info' : 'debug']('reconciled', logFieldsOf(report));
   }
 
-  /** Logs a warning and records an event, once per object and spec. */
-  warnOfLoop({ key, reconcileId }: ReconcileReport, loop: ReportedLoop, leadership: Leadership): void {
-    const { logger, recorder, sources } = this.#ports;
-    const history = this.#histories.get(key);
-    const object = sources.get(parseKey(key));
-    if (object === undefined || history === undefined || history.isLoopReported) return;
-    history.isLoopReported = true;
-    logger.warn('reconciles are in a loop: each changes a child, which triggers the next', {
-      key,
-      reconcileId,
-      ...loop,
-      remedy: loopRemedy,
-    });
-    const event = {
-      type: 'Warning',
-      reason: 'ReconcileLoop',
-      message: `${describeLoop(loop)}; ${loopRemedy}`,
-    } as const;
-    void recorder.record(object, event, { signal: leadership.signal, fence: leadership });
-  }
-
   /** The object has left the cache. */
   forget(key: string): void {
-    this.#histories.delete(key);
-  }
-
-  #trackLoop({ key, triggers }: QueueItem, written: readonly WrittenObject[]): ReportedLoop | undefined {
-    const history = this.#histories.get(key);
-    if (history === undefined) return undefined;
-    const streaks = nextStreaks(history.streaks, { key, triggers, written });
-    history.streaks = streaks.length === 0 ? noStreaks : streaks;
-    return loopOf(streaks);
+    this.#generations.delete(key);
+    this.#ports.loops.forget(key);
   }
 
   /** Writing the status of another object is a change like any other. */
