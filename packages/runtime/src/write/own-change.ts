@@ -74,8 +74,7 @@ export function isOwnJsonPatch<T extends KubeObject>(
 ): boolean {
   const lock = operations.find(({ path }) => path === '/metadata/resourceVersion');
   if (lock !== undefined && lock.op !== 'remove') return lock.value !== after.metadata.resourceVersion;
-  const written = operations.filter(({ op }) => op !== 'test').map(({ path }) => fieldOfPointer(path));
-  return hasMoved(before, after) && changedOnlyWithin(before, after, written);
+  return hasMoved(before, after) && changedOnlyWithin(before, after, jsonPatchPaths(operations));
 }
 
 export function isOwnMergePatch<T extends KubeObject>(
@@ -85,10 +84,22 @@ export function isOwnMergePatch<T extends KubeObject>(
 ): boolean {
   const lock = patch.metadata?.resourceVersion;
   if (lock) return lock !== after.metadata.resourceVersion;
-  const written = patchedFields(patch as JsonObject)
+  return hasMoved(before, after) && changedOnlyWithin(before, after, mergePatchPaths(patch));
+}
+
+/** Field names and list indexes. */
+export type FieldPath = readonly string[];
+
+/** The fields that a JSON patch writes. */
+export function jsonPatchPaths(operations: readonly JsonPatchOperation[]): readonly FieldPath[] {
+  return operations.filter(({ op }) => op !== 'test').map(({ path }) => fieldOfPointer(path));
+}
+
+/** The fields that a merge patch writes. */
+export function mergePatchPaths(patch: object): readonly FieldPath[] {
+  return patchedFields(patch as JsonObject)
     .filter(({ value }) => !isObject(value))
     .map(({ path }) => path);
-  return hasMoved(before, after) && changedOnlyWithin(before, after, written);
 }
 
 /** An unchanged version proves nothing: any writer may have made it. */
