@@ -38,6 +38,8 @@ export interface CachedInformerOptions<T extends KubeObject> {
   readonly fieldSelector: string | undefined;
   readonly projection: Projection;
   readonly availability: ServerAvailability;
+  /** @default false */
+  readonly isolated?: boolean;
 }
 
 /** The watch of one namespace, or of all namespaces. */
@@ -55,6 +57,7 @@ interface NamespaceWatch<T extends KubeObject> {
 export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncDisposable {
   readonly kind: ResourceKind<T>;
   readonly metadataOnly: boolean;
+  readonly isolated: boolean;
   readonly #options: CachedInformerOptions<T>;
   readonly #store = new ObjectStore<T>();
   /** By namespace; `undefined` for the single watch over all namespaces. */
@@ -76,6 +79,7 @@ export class CachedInformer<T extends KubeObject> implements Informer<T>, AsyncD
     this.kind = options.kind;
     this.#namespaces = options.selectedNamespaces === undefined ? options.namespaces : [];
     this.metadataOnly = options.projection.metadataOnly;
+    this.isolated = options.isolated ?? false;
     this.#matchesLabels = options.labelSelector === undefined ? undefined : parseLabelSelector(options.labelSelector);
     const missedEvents = options.metrics.counter({
       name: 'k8sop_watch_missed_events_total',

@@ -44,6 +44,8 @@ export interface Informer<T extends KubeObject> {
   readonly namespaces: readonly string[] | undefined;
   /** Holds only metadata. */
   readonly metadataOnly: boolean;
+  /** Nobody waits for it or reports it as unready, so it may fail permanently. @default false */
+  readonly isolated?: boolean;
   readonly state: InformerState;
   /** True once the first list has completed. */
   readonly hasSynced: boolean;

@@ -48,7 +48,6 @@ const namespaceKind: ResourceKind = { apiVersion: 'v1', kind: 'Namespace', plura
 interface Entry {
   readonly informer: CachedInformer<KubeObject>;
   readonly selection: string;
-  readonly isolated: boolean;
   /** The informer of the selected namespaces. */
   readonly selected: InformerLease<KubeObject> | undefined;
   holderCount: number;
@@ -133,8 +132,8 @@ export class SharedInformers implements InformerRegistry {
   statuses(): readonly InformerStatus[] {
     const sizes = new Map<string, number>();
     const statuses: InformerStatus[] = [];
-    for (const { informer, isolated } of this.#entries.values()) {
-      const { kind, namespaces, state, size } = informer;
+    for (const { informer } of this.#entries.values()) {
+      const { kind, namespaces, state, size, isolated } = informer;
       if (!isolated) statuses.push({ kind, namespaces, state, size });
       sizes.set(kind.kind, (sizes.get(kind.kind) ?? 0) + size);
     }
@@ -181,6 +180,7 @@ export class SharedInformers implements InformerRegistry {
       metrics: isolated ? noMetrics : (metrics ?? noMetrics),
       kind: spec.kind,
       availability: isolated ? new ServerAvailability(clock ?? systemClock, logger) : this.#availability,
+      isolated,
       namespaces,
       selectedNamespaces: selected?.informer,
       labelSelector: spec.labelSelector,
@@ -195,7 +195,6 @@ export class SharedInformers implements InformerRegistry {
     const entry: Entry = {
       informer: informer as unknown as CachedInformer<KubeObject>,
       selection: selectionOf(spec),
-      isolated,
       selected,
       holderCount: 0,
     };

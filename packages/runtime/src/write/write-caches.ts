@@ -1,6 +1,7 @@
 /** The informers as a write sees them: what they show of an object before the write, and how its result enters them. */
 import type { Informer } from '../cache/informer.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
+import { isWorking } from '../cache/is-working.ts';
 import { delaysDeletion } from '../object/delays-deletion.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
@@ -32,7 +33,9 @@ export class WriteCaches {
   }
 
   known<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey): KnownObject<T> {
-    const informer = this.#informers.locate(kind, key);
+    const located = this.#informers.locate(kind, key);
+    // The watch of a kind in `kindsIn` may never work, so its cache counts only while it does.
+    const informer = located?.isolated === true && !isWorking(located, key.namespace) ? undefined : located;
     const live = informer?.get(key);
     const isOutdated =
       live !== undefined && this.#informers.all(kind).some((other) => other !== informer && other.contradicts?.(live));

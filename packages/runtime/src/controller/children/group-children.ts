@@ -5,6 +5,7 @@
  * The watch of a kind is also its cache, which shows our own writes immediately. A cache can only prove that nothing has to be done; every
  * deletion rests on a live list.
  */
+import { isWorking } from '../../cache/is-working.ts';
 import { isStatusError } from '../../client/status-error.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf, keyTextOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
@@ -12,7 +13,6 @@ import { childLabelOf, findControllerRef, partOfLabel } from '../../object/owner
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
 import { includesKind, type KindsIn } from '../kinds-in.ts';
-import { isWorking } from '../sources/informer-readiness.ts';
 import type { Subscription } from '../sources/trigger-watch.ts';
 import { isOwnedKind, type Parent } from './child-deletion.ts';
 import { cachedChildren } from './child-ownership.ts';

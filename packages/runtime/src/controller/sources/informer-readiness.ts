@@ -12,13 +12,6 @@ export function isBlocked({ state }: Pick<Informer<KubeObject>, 'state'>): boole
   return state.phase === 'denied' || state.phase === 'absent' || isBroken;
 }
 
-/** Whether the informer has listed a namespace, or all of its own, and its watch has not failed since. */
-export function isWorking(informer: Informer<KubeObject>, namespace?: string): boolean {
-  if (namespace !== undefined && informer.namespaces?.includes(namespace) === false) return false;
-  const state = informer.stateIn?.(namespace) ?? informer.state;
-  return state.phase === 'synced' && state.lastError === undefined;
-}
-
 /** Resolves once the informer has synced or is blocked, as a whole or in one namespace, or the signal aborts. */
 export function syncedOrBlocked(
   informer: Informer<KubeObject>,

@@ -9,6 +9,7 @@
 import type { Informer } from '../../cache/informer.ts';
 import type { InformerLease, InformerRegistry } from '../../cache/informer-registry.ts';
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { isWorking } from '../../cache/is-working.ts';
 import { SharedInformers } from '../../cache/shared-informers.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import type { Clock } from '../../clock.ts';
@@ -22,7 +23,6 @@ import type { Random } from '../../random.ts';
 import { indexKeptChildren } from '../children/kept-index.ts';
 import { informerOfWatch } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
-import { isWorking } from './informer-readiness.ts';
 import { type Subscription, TriggerWatch, type TriggerWatchPorts } from './trigger-watch.ts';
 
 interface TriggerWatchesPorts extends Omit<TriggerWatchPorts, 'acquire' | 'warn'> {
