@@ -13,6 +13,7 @@ import { ObjectApplier, type Reconcile, type Target } from '../context/apply-obj
 import type { ApplyOptions, Manifestable } from '../context/context.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
 import { KindResolver } from '../context/kind-resolver.ts';
+import { asStored } from '../context/stored-content.ts';
 import { withoutStringData } from '../context/string-data.ts';
 import { assertKey, assertManifest } from '../context/user-references.ts';
 import { declaresGroups } from '../controller-spec.ts';
@@ -159,7 +160,7 @@ export class ReconcileChildren {
     try {
       const object = await this.#applier.apply(target, options);
       this.#afterWrite(kind, object);
-      return { kind, object };
+      return { kind, object: asStored(object) };
     } catch (error) {
       this.noteFailure(error);
       throw error;

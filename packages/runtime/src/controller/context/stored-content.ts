@@ -1,0 +1,33 @@
+/** A skipped apply of a Secret or a ConfigMap returns its manifest. Handlers hash that result, so it has to equal the result of a request. Pure. */
+import type { KubeObject } from '../../object/kube-object.ts';
+
+type Entries = Readonly<Record<string, unknown>>;
+
+interface DataObject extends KubeObject {
+  readonly immutable?: boolean;
+  readonly data?: Entries;
+  readonly binaryData?: Entries;
+  readonly type?: string;
+}
+
+/** A Secret or a ConfigMap with the API server's defaults, and its order of keys. Other objects are returned as they are. */
+export function asStored(object: DataObject): KubeObject {
+  if (object.apiVersion !== 'v1' || (object.kind !== 'Secret' && object.kind !== 'ConfigMap')) return object;
+  const { apiVersion, kind, metadata, immutable, data, binaryData, type, ...rest } = object;
+  return {
+    kind,
+    apiVersion,
+    metadata,
+    ...(typeof immutable === 'boolean' && { immutable }),
+    ...sortedField('data', data),
+    ...sortedField('binaryData', binaryData),
+    ...(kind === 'Secret' && { type: type || 'Opaque' }),
+    ...rest,
+  };
+}
+
+/** The API server omits an empty map. */
+function sortedField(name: string, map: Entries | undefined): Entries {
+  const entries = Object.entries(map ?? {}).filter(([, value]) => value !== undefined);
+  return entries.length === 0 ? {} : { [name]: Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1))) };
+}
