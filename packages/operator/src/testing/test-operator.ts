@@ -74,7 +74,7 @@ export interface OperatorTest extends AsyncDisposable {
    */
   restart(): Promise<void>;
   /**
-   * The operator's writes in order, except events: `patch deployments.apps default/shop`,
+   * The operator's writes in order, except events and dry runs: `patch deployments.apps default/shop`,
    * `patch webapps.example.com/status default/shop`.
    */
   writes(): readonly string[];
@@ -153,6 +153,7 @@ export function runOperator<K extends AnyKind>(
           ({ method, code, resource }) =>
             method !== 'GET' && code < 400 && !/^(events|selfsubject\w+)\b/.test(resource),
         )
+        .filter(({ query }) => !new URLSearchParams(query).has('dryRun'))
         .map(({ verb, resource, subresource, namespace, name }) =>
           [verb, [resource, subresource].filter(Boolean).join('/'), [namespace, name].filter(Boolean).join('/')].join(
             ' ',

@@ -63,10 +63,14 @@ async function go(t: OperatorTest, ...steps: number[]) {
   return t.until(Pool, 'main');
 }
 
+/** Unlike `t.writes()`, it includes dry runs. */
+const patchesOf = ({ api }: OperatorTest) =>
+  api.trace.requests({ user: 'operator', verb: 'patch' }).filter(({ resource }) => !resource.startsWith('events'));
+
 async function writesAtRest(t: OperatorTest) {
-  const before = t.writes().length;
+  const before = patchesOf(t).length;
   for (const _ of [1, 2, 3]) await t.advance('6m').then(() => t.idle());
-  return t.writes().slice(before);
+  return patchesOf(t).slice(before);
 }
 
 const managersOf = async (t: OperatorTest) =>
@@ -75,7 +79,8 @@ const managersOf = async (t: OperatorTest) =>
 it('removes the entry of a content patch with the generated RBAC, which t.rbac() does not count as a use', async () => {
   await using t = await testOperator(pools, { rights: 'manifests' });
   await go(t, 0, 1);
-  expect(t.writes().slice(-3)).toEqual([ofStatus, removal, removal]); // the first is a dry run
+  expect(t.writes().slice(-2)).toEqual([ofStatus, removal]);
+  expect(patchesOf(t).at(-2)?.query).toContain('dryRun=All'); // of the removal
   expect(await managersOf(t)).not.toContain('pools.example.com/apply');
   expect(await writesAtRest(t)).toEqual([]);
 
@@ -155,6 +160,6 @@ it('leaves the spec and the entry alone if a mutator would change the spec in th
   await t.idle();
   const { metadata, spec, status } = await t.until(Stamped, 'main');
   expect([metadata.generation, spec]).toEqual([1, {}]);
-  expect(t.writes().filter((write) => write === removal)).toHaveLength(1);
+  expect(patchesOf(t).filter(({ subresource }) => subresource === undefined)).toHaveLength(1);
   expect(status).toEqual({ joining: {}, members: [{ name: 'a', role: 'replica' }] });
 });
