@@ -26,6 +26,8 @@ const idleControllers = ['nodeipam', 'cloud-node-lifecycle', 'service'];
 interface ControlPlaneOptions {
   /** False leaves out kube-controller-manager. */
   readonly controllers?: boolean;
+  /** Beyond those that are on by default. */
+  readonly admissionPlugins?: readonly string[];
   /** Such as `1.30.3`. @default selectedKubernetes() */
   readonly version?: string | undefined;
 }
@@ -47,7 +49,7 @@ export class ControlPlane implements AsyncDisposable {
   /** Resolves when the API server is ready. */
   static async start(
     limit: AbortSignal,
-    { controllers = true, version = selectedKubernetes() }: ControlPlaneOptions = {},
+    { controllers = true, admissionPlugins = [], version = selectedKubernetes() }: ControlPlaneOptions = {},
   ): Promise<ControlPlane> {
     usePrograms(version === undefined ? names : ['etcd']);
     const servers = version === undefined ? '' : serverPrograms(version);
@@ -91,6 +93,7 @@ export class ControlPlane implements AsyncDisposable {
       'service-account-signing-key-file': 'accounts.key',
       'token-auth-file': 'tokens.csv',
       'authorization-mode': 'RBAC',
+      ...(admissionPlugins.length > 0 && { 'enable-admission-plugins': admissionPlugins.join() }),
     });
     try {
       const ca = await readWhenThere(join(directory, 'certificates/apiserver.crt'), signal);

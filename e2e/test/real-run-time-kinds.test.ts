@@ -1,23 +1,27 @@
 /**
  * Cases that other operators' users have reported, for an operator that has only its generated RBAC permissions. A broken aggregated API
- * would disturb other tests, so these have a control plane of their own.
+ * would disturb other tests, so these have a control plane of their own. It checks changes of owner references as OpenShift does.
  */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
-import { ConfigMap, kindOf, Namespace, Secret } from '@k8sop/builders/kinds';
-import { type AnyKind, kindsIn, type KubeObject } from '@k8sop/operator';
+import { ConfigMap, kindOf, Namespace, PersistentVolume, PersistentVolumeClaim, Secret } from '@k8sop/builders/kinds';
+import { type AnyKind, kindsIn, type KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
 import {
   Bundle,
   bundle,
   bundleOperator,
+  claimOf,
   Gadget,
   inventoryName,
   manifestOf,
+  specOf,
+  unsorted,
+  volumeOf,
 } from '../../packages/operator/test/bundles.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
 import { collectionPath } from '../../packages/runtime/src/client/api-paths.ts';
@@ -31,6 +35,7 @@ const patience = { timeout: 90_000, interval: 100 };
 describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
   const resources = new AsyncDisposableStack();
   let api: ApiClient;
+  let plane: ControlPlane;
   let kubeconfig: string;
   /** What the API server has sent to the operator. */
   let receivedBytes = 0;
@@ -58,20 +63,26 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
     return (relay.address() as AddressInfo).port;
   }
 
-  beforeAll(async () => {
-    const plane = resources.use(await ControlPlane.start(AbortSignal.timeout(170_000)));
-    api = resources.use(new ApiClient(plane.access));
-    const { objects } = await operator.manifests();
-    for (const object of [...objects, Gadget.crd().toJSON(), manifestOf(Namespace, 'away')]) {
-      if (object.kind !== 'Deployment') await put(kindOf(object.apiVersion, object.kind) as AnyKind, object);
-    }
-    const { status } = await api.create('/api/v1/namespaces/bundle-operator/serviceaccounts/bundle-operator/token', {
-      spec: {},
-    });
+  /** Applies the operator's manifests. Returns a kubeconfig of its service account. */
+  async function install(installed: Operator<AnyKind, never>, name: string): Promise<string> {
+    const { objects } = await installed.manifests({ name });
+    for (const object of objects.filter(({ kind }) => kind !== 'Deployment'))
+      await put(kindOf(object.apiVersion, object.kind) as AnyKind, object);
+    const { status } = await api.create(`/api/v1/namespaces/${name}/serviceaccounts/${name}/token`, { spec: {} });
     const server = `https://127.0.0.1:${await relayTo(Number(new URL(plane.access.url).port))}`;
     const cluster = { server, 'certificate-authority-data': Buffer.from(plane.access.ca).toString('base64') };
-    kubeconfig = `${plane.kubeconfig}-operator`;
-    await writeFile(kubeconfig, kubeconfigText(cluster, (status as { token: string }).token), { mode: 0o600 });
+    const file = `${plane.kubeconfig}-${name}`;
+    await writeFile(file, kubeconfigText(cluster, (status as { token: string }).token), { mode: 0o600 });
+    return file;
+  }
+
+  beforeAll(async () => {
+    const admissionPlugins = ['OwnerReferencesPermissionEnforcement'];
+    plane = resources.use(await ControlPlane.start(AbortSignal.timeout(170_000), { admissionPlugins }));
+    api = resources.use(new ApiClient(plane.access));
+    kubeconfig = await install(operator, 'bundle-operator');
+    for (const object of [Gadget.crd().toJSON(), manifestOf(Namespace, 'away')])
+      await put(kindOf(object.apiVersion, object.kind) as AnyKind, object);
     for (const kind of [Bundle, Gadget]) await vi.waitFor(() => api.list(collectionPath(kind)), patience);
   }, 180_000);
   afterAll(() => resources.disposeAsync(), 60_000);
@@ -182,6 +193,56 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
     await appears(pathOf(Gadget, 'stored', 'store'), {
       metadata: { uid: before?.metadata.uid, labels: { 'k8sop.dev/owner-uid': metadata.uid } },
     });
+  });
+
+  it('deletes a volume after the claim that is bound to it, and spares the volume of a kept claim', async () => {
+    await using _running = launch();
+    const kept = claimOf('archive', { annotations: { 'k8sop.dev/keep': 'true' } });
+    await put(Bundle, bundle('volumes', [volumeOf('media'), claimOf('media'), volumeOf('archive'), kept]));
+    for (const name of ['media', 'archive'])
+      await appears(pathOf(PersistentVolume, name), { status: { phase: 'Bound' } });
+    await api.delete(pathOf(Bundle, 'volumes'));
+    await disappears(pathOf(Bundle, 'volumes'));
+    await disappears(pathOf(PersistentVolume, 'media'));
+    expect(await api.get(pathOf(PersistentVolume, 'archive'))).not.toHaveProperty('metadata.deletionTimestamp');
+    expect(await api.get(pathOf(PersistentVolumeClaim, 'archive'))).toMatchObject({ status: { phase: 'Bound' } });
+  });
+
+  it('returns the same JSON for an unchanged Secret or ConfigMap in each reconcile', async () => {
+    const results: string[] = [];
+    const hashing = operator.selector('hashed').reconcile(async (ctx) => {
+      results.push(JSON.stringify(await Promise.all(specOf(ctx).objects.map((object) => ctx.apply(object)))));
+    });
+    await using _running = RunningOperator.launch(kubeconfig, hashing.requeueAfter('1s').probes(false));
+    await put(Bundle, { ...bundle('unsorted', unsorted), metadata: { name: 'unsorted', labels: { hashed: 'true' } } });
+    await vi.waitFor(() => expect(results.length).toBeGreaterThan(3), patience);
+    expect(new Set(results).size).toBe(1);
+  });
+
+  it('names deletable: true where a change of an owner reference is forbidden, and succeeds with it', async () => {
+    const annotations = { 'k8sop.dev/keep': 'true' };
+    const gadgets = (deletable: boolean) =>
+      new Operator<AnyKind>(Gadget)
+        .namespaces('guarded')
+        .owns({ kind: ConfigMap, deletable })
+        .errorRequeue('1s')
+        .reconcile(async (ctx) => void (await ctx.apply(manifestOf(ConfigMap, ctx.name))));
+    const guarded = { namespace: 'guarded' };
+    await put(Namespace, manifestOf(Namespace, 'guarded'));
+    await put(ConfigMap, manifestOf(ConfigMap, 'adopted', guarded));
+    const config = await install(gadgets(false), 'gadget-operator');
+    await using running = RunningOperator.launch(config, gadgets(false).probes(false));
+    for (const name of ['adopted', 'kept']) await put(Gadget, manifestOf(Gadget, name, guarded));
+    await appears(pathOf(ConfigMap, 'kept', 'guarded'));
+    await api.patch(pathOf(ConfigMap, 'kept', 'guarded'), { metadata: { annotations } }, 'merge');
+    for (const problem of ['guarded/adopted cannot become a child', 'guarded/kept is not yet protected'])
+      await running.log.logged(({ err }) => new RegExp(`${problem}.*deletable: true`).test(String(err)));
+    await install(gadgets(true), 'gadget-operator');
+    await appears(pathOf(ConfigMap, 'adopted', 'guarded'), { metadata: { ownerReferences: [{ name: 'adopted' }] } });
+    await appears(pathOf(ConfigMap, 'kept', 'guarded'), {
+      metadata: { labels: { 'k8sop.dev/child': expect.any(String) } },
+    });
+    expect(await api.get(pathOf(ConfigMap, 'kept', 'guarded'))).not.toHaveProperty('metadata.ownerReferences');
   });
 
   it('applies, prunes and finalizes while an unrelated aggregated API is broken', async () => {

@@ -27,6 +27,44 @@ export function manifestOf({ apiVersion, kind }: AnyKind, name: string, metadata
   return { apiVersion, kind, metadata: { name, ...metadata }, ...(kind === 'Gadget' ? { spec: {} } : {}) };
 }
 
+const unclassed = { accessModes: ['ReadWriteMany'], storageClassName: '' };
+
+export function volumeOf(name: string): KubeObject {
+  const spec = { ...unclassed, capacity: { storage: '1Gi' }, nfs: { server: 'nfs.example.com', path: `/${name}` } };
+  return { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec } as KubeObject;
+}
+
+/** It binds to the volume of its name. */
+export function claimOf(name: string, metadata: object = {}): KubeObject {
+  const spec = { ...unclassed, volumeName: name, resources: { requests: { storage: '1Gi' } } };
+  return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name, ...metadata }, spec } as KubeObject;
+}
+
+/** A Secret or a ConfigMap whose keys are not in the order of the API server. */
+export const unsorted: readonly object[] = [
+  {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'plain' },
+    stringData: { user: 'a', Password: 'b', 'ca.crt': 'c' },
+  },
+  {
+    type: 'example.com/own',
+    data: {},
+    immutable: false,
+    metadata: { name: 'empty' },
+    kind: 'Secret',
+    apiVersion: 'v1',
+  },
+  {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'mixed' },
+    binaryData: { z: 'AA==', y: 'AQ==' },
+    data: { b: '', a: '1' },
+  },
+];
+
 export function bundle(name: string, objects: readonly object[], references: readonly object[] = []): KubeObject {
   return { ...manifestOf(Bundle, name), spec: { objects, references } } as KubeObject;
 }

@@ -2,7 +2,8 @@
  * The kept children of one owner, during one reconcile. `keep-rules.ts` has their marks.
  *
  * Deleting a Namespace or a CRD deletes everything in it. So such a child gets the annotation, too, before a kept child is written into it.
- * The annotation then outlasts the release of that child, after which nothing else would show what the Namespace holds.
+ * The annotation then outlasts the release of that child, after which nothing else would show what the Namespace holds. A PersistentVolume
+ * holds the data of the claim that is bound to it, and gets the annotation likewise.
  */
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -12,8 +13,9 @@ import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
 import { patchWithRetry } from '../finalizers/finalizer.ts';
+import { isBoundTo, isClaim, isVolume } from './bound-volumes.ts';
 import { type Child, forEachChild, type Parent } from './child-deletion.ts';
-import { canReference, isChildOf } from './child-ownership.ts';
+import { cachedChildren, canReference, isChildOf } from './child-ownership.ts';
 import {
   containerName,
   isContainer,
@@ -23,6 +25,7 @@ import {
   unlabellingPatch,
 } from './keep-rules.ts';
 import { cachedKeptChildren } from './kept-index.ts';
+import { isOwnerChangeForbidden, ownerChangeForbidden } from './ownership-errors.ts';
 
 type Ports = Pick<ContextEnvironment, 'client' | 'writer' | 'childCaches' | 'formerChildren' | 'recorder' | 'logger'>;
 type Build = (child: KubeObject) => readonly JsonPatchOperation[] | undefined;
@@ -30,7 +33,7 @@ type Build = (child: KubeObject) => readonly JsonPatchOperation[] | undefined;
 export class KeptChildren {
   readonly #ports: Ports;
   readonly #parent: Pick<Parent, 'owner' | 'write'>;
-  /** By `qualifiedName`: the newest known state of the kept children, and of the Namespaces and CRDs. */
+  /** By `qualifiedName`: the newest known state of the kept children, and of the Namespaces, CRDs and volumes. */
   readonly #known = new Map<string, Child>();
 
   constructor(ports: Ports, parent: Pick<Parent, 'owner' | 'write'>) {
@@ -49,14 +52,15 @@ export class KeptChildren {
     const known = this.stateOf(child.seen);
     const isNews =
       known === undefined
-        ? isKept(child.seen) || isContainer(child.kind)
+        ? isKept(child.seen) || isContainer(child.kind) || isVolume(child.kind)
         : isNewerVersion(child.seen.metadata.resourceVersion, known.metadata.resourceVersion);
     if (isNews) this.#known.set(qualifiedName(child.seen), child);
   }
 
-  /** Keeps the owner's Namespace and CRD that hold `object`, which is a kept child or its manifest. */
+  /** Keeps the owner's Namespace, CRD and volume that hold `object`, which is a kept child or its manifest. */
   async keepContainersOf(kind: ResourceKind, object: KubeObject): Promise<void> {
-    for (const container of this.#containersOf(kind, object)) {
+    const volumes = isClaim(kind) ? await this.#volumesOf(object) : [];
+    for (const container of [...this.#containersOf(kind, object), ...volumes]) {
       if (isKept(container.seen)) continue;
       const kept = await this.#patch(container, (child) => keepingPatch(child, this.#parent.owner));
       if (kept === undefined || !isKept(kept)) continue;
@@ -142,6 +146,20 @@ export class KeptChildren {
     );
   }
 
+  /** The owner's volumes that are bound to `claim`, and are not kept yet. */
+  async #volumesOf(claim: KubeObject): Promise<readonly Child[]> {
+    const { owner, write } = this.#parent;
+    for (const informer of this.#ports.childCaches().filter(({ kind }) => isVolume(kind))) {
+      for (const seen of cachedChildren(informer, owner)) this.note({ kind: informer.kind, seen });
+    }
+    const bound: Child[] = [];
+    for (const child of this.#known.values()) {
+      if (!isVolume(child.kind) || isKept(child.seen) || !isChildOf(child.seen, owner)) continue;
+      if (await isBoundTo(this.#ports.client, child.seen, claim, write.signal)) bound.push(child);
+    }
+    return bound;
+  }
+
   #detach(child: Child): Promise<KubeObject | undefined> {
     return this.#patch(child, (live) => (isKept(live) ? keepingPatch(live, this.#parent.owner) : undefined));
   }
@@ -154,6 +172,8 @@ export class KeptChildren {
       options: write,
       build: (live) => (isChildOf(live, owner) ? build(live) : undefined),
       skipIfTerminating: false,
+    }).catch((error: unknown) => {
+      throw isOwnerChangeForbidden(error) ? ownerChangeForbidden(error, seen, { keeps: true }) : error;
     });
     if (result !== undefined) this.note({ kind, seen: result });
     return result;

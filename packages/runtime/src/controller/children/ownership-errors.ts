@@ -60,6 +60,28 @@ export function notReplaced(rejection: unknown): unknown {
   return new StatusError(`${rejection.message}; ${fix}`, rejection as StatusErrorOptions);
 }
 
+/** Whether the admission plugin `OwnerReferencesPermissionEnforcement`, which OpenShift turns on, has forbidden a write. */
+export function isOwnerChangeForbidden(rejection: unknown): rejection is StatusError {
+  return (
+    isServerStatus(rejection, 403) &&
+    rejection.message.includes("cannot set an ownerRef on a resource you can't delete")
+  );
+}
+
+/** `keeps`: whether the write was to remove the owner reference. */
+export function ownerChangeForbidden(
+  rejection: StatusError,
+  child: KubeObject,
+  { keeps }: { readonly keeps: boolean },
+): StatusError {
+  const name = `${child.kind} ${keyTextOf(child)}`;
+  const problem = keeps
+    ? `${name} is not yet protected, and would be deleted with its owner: this cluster requires permission to delete it for removing its owner reference`
+    : `${name} cannot become a child: this cluster requires permission to delete it for changing its owner references`;
+  const fix = `set deletable: true in the .owns() that declares ${child.kind}, and apply the RBAC manifests again`;
+  return new StatusError(`${problem}; ${fix} (${rejection.message})`, rejection as StatusErrorOptions);
+}
+
 /** The command uses the field manager of a content patch, whose entry the next apply removes. Any other would keep the owner in place. */
 function lostOwnerHint({ kind, present, owner, fieldManager }: Claim): string {
   const { name = '', namespace, ownerReferences = [] } = present.metadata;

@@ -1,0 +1,71 @@
+/** The deletion of an owner whose children include a PersistentVolume, which terminates only after the claim that is bound to it. */
+import { PersistentVolume, PersistentVolumeClaim } from '@k8sop/builders/kinds';
+import { type AnyKind, kindsIn, type KubeObject, Operator } from '@k8sop/operator';
+import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import { describe, expect, it } from 'vitest';
+import { Bundle, bundle, claimOf, specOf, volumeOf } from '../bundles.ts';
+
+const options = { rights: 'manifests', workloads: true, within: '20s' } as const;
+const keep = { annotations: { 'k8sop.dev/keep': 'true' } };
+const named: [AnyKind, AnyKind] = [PersistentVolume, PersistentVolumeClaim];
+
+async function bind(t: OperatorTest, children: readonly KubeObject[]): Promise<void> {
+  await t.apply(bundle('a', children));
+  await t.until(PersistentVolume, 'media', ({ status }) => status?.phase === 'Bound');
+  await t.idle();
+}
+
+describe.for([
+  {
+    form: 'metadata by name',
+    owns: named.map((kind) => ({ kind, deletable: true, metadataOnly: true })),
+    pruned: named,
+  },
+  { form: 'kindsIn', owns: [{ kind: kindsIn(''), deletable: true }], pruned: [kindsIn('')] },
+])('with $form', ({ owns, pruned }) => {
+  const operator = new Operator<AnyKind>(Bundle)
+    .reconcile(async (ctx) => {
+      for (const object of specOf(ctx).objects) await ctx.apply(object);
+      await ctx.prune(...(pruned as typeof named));
+    })
+    .owns(...(owns as never[]))
+    .adoptExisting(false)
+    .withFinalizer();
+
+  it('deletes an owner, its claim and the volume that is bound to it', async () => {
+    await using t = await testOperator(operator, options);
+    await bind(t, [volumeOf('media'), claimOf('media')]);
+    await t.delete(Bundle, 'a');
+    await t.untilGone(PersistentVolume, 'media');
+    expect([await t.get(Bundle, 'a'), await t.get(PersistentVolumeClaim, 'media')]).toEqual([undefined, undefined]);
+  });
+
+  // Invariant `kept-child`.
+  it.for([
+    ['is deleted', (t: OperatorTest) => t.delete(Bundle, 'a')],
+    ['drops it', (t: OperatorTest) => t.apply(bundle('a', []))],
+  ] as const)('spares the volume of a kept claim, and no other volume, when the owner %s', async ([, end]) => {
+    await using t = await testOperator(operator, options);
+    await bind(t, [volumeOf('media'), volumeOf('spare'), claimOf('media', keep)]);
+    await end(t);
+    await t.untilGone(PersistentVolume, 'spare');
+    const volume = await t.until(
+      PersistentVolume,
+      'media',
+      ({ metadata }) => !metadata.labels?.['k8sop.dev/owner-uid'],
+    );
+    expect(volume.metadata.deletionTimestamp).toBeUndefined();
+  });
+
+  it("waits for a volume that is bound to somebody else's claim", async () => {
+    await using t = await testOperator(operator, options);
+    await t.apply(claimOf('media'));
+    await bind(t, [volumeOf('media')]);
+    await t.delete(Bundle, 'a');
+    await t.until(PersistentVolume, 'media', ({ metadata }) => metadata.deletionTimestamp !== undefined);
+    await t.idle();
+    expect(await t.get(Bundle, 'a')).toBeDefined();
+    await t.delete(PersistentVolumeClaim, 'media');
+    await t.untilGone(Bundle, 'a');
+  });
+});
