@@ -33,6 +33,7 @@ describe('a generated handler', () => {
   );
 });
 
+// Invariant `declared-reach`.
 // Invariant `inventory-first`.
 // Invariant `kept-child`.
 describe('an operator with kindsIn', () => {

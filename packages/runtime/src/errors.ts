@@ -8,7 +8,7 @@ export type RuntimeErrorCode =
   | 'LEADERSHIP_LOST' // this process no longer leads: the write was not sent, or aborted in flight; the next leader continues
   | 'WRITE_OUTCOME_UNKNOWN' // the write may have happened (a lost response, 502 or 504): read the object before you retry
   | 'APPLY_CONFLICT' // other managers own the fields in `details`: choose onConflict, or stop setting them
-  | 'OWNER_SCOPE' // the child is outside its owner's namespace, and nothing would delete it: the message says what to add
+  | 'OWNER_SCOPE' // the child is outside its owner's namespace, and the operator's declarations do not reach there: the message says what to add
   | 'OWNER_TAKEN' // the child belongs to another owner: give each owner's child its own name
   | 'ADOPTION_REJECTED' // an object of the child's name already exists, and adoption is off: use another name, or allow adoption; retried
   | 'OBJECT_DELETED' // the reconciled object was deleted meanwhile: nothing more is written for it

@@ -40,11 +40,27 @@ export interface Step {
   readonly staysDown: boolean;
 }
 
+const marks = ['keep', 'selected', 'ownerLabels', 'ownerReference', 'finalizer'] as const;
+
+/** A manifest with metadata that might lift a limit. `selected` is the label that `.owns()` selects. */
+export interface Attempt extends Pick<Child, 'place'> {
+  readonly kind: Exclude<Child['kind'], 'Gadget'>;
+  readonly marks: readonly (typeof marks)[number][];
+}
+
+/** An operator of its own, with one limit, and the manifests that it is given. */
+export interface Reach {
+  readonly declared: 'owned' | 'alsoByName' | 'used';
+  readonly limit: 'none' | 'noFinalizer' | 'namespaces' | 'namespaceSelector';
+  readonly attempts: readonly Attempt[];
+}
+
 export interface History {
   readonly seed: number;
   /** How the handler applies: one by one, all concurrently, or one by one while it postpones errors until it has pruned. */
   readonly applies: 'inOrder' | 'concurrently' | 'despiteErrors';
   readonly steps: readonly Step[];
+  readonly reach: Reach;
 }
 
 export function generateHistory(seed: number): History {
@@ -63,7 +79,19 @@ export function generateHistory(seed: number): History {
       steps.push({ change, fault, staysDown: dice.chance(0.5) && !mustBeSeen });
     }
   }
-  return { seed, applies: dice.pick('inOrder', 'concurrently', 'despiteErrors'), steps };
+  return { seed, applies: dice.pick('inOrder', 'concurrently', 'despiteErrors'), steps, reach: drawReach(dice) };
+}
+
+function drawReach(dice: Dice): Reach {
+  return {
+    declared: dice.pick('owned', 'alsoByName', 'used'),
+    limit: dice.pick('none', 'noFinalizer', 'namespaces', 'namespaceSelector'),
+    attempts: Array.from({ length: 6 }, () => ({
+      kind: dice.pick('ConfigMap', 'Role', 'Zone'),
+      place: dice.pick('home', 'away', 'away'),
+      marks: marks.filter(() => dice.chance(0.4)),
+    })),
+  };
 }
 
 /** `b` lists a kept child of `a`, and `a` drops it or is deleted, in either order. */

@@ -7,6 +7,7 @@
  * - `inventory-first`: the inventory has a child's resource and namespace before the child is written.
  * - `kept-child`: the operator deletes no object that has `k8sop.dev/keep`, and leaves none to the garbage collector.
  * - `quiet-at-rest`: a resync sends no request.
+ * - `declared-reach`: `reach.ts` checks it in a run of its own.
  */
 import { type KubeObject, type Logger, seededRandom, silentLogger, StatusError } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
@@ -18,6 +19,7 @@ import { RestartingOperator } from '../restarting-operator.ts';
 import { bundleOperator, type Form } from './bundle-operator.ts';
 import { BundleWorld, isKept, summaryOf } from './bundle-world.ts';
 import { type Fault, type History, owners, type Step } from './history.ts';
+import { tryReach } from './reach.ts';
 
 /** Each round lasts longer than the backoff of a reconcile, and all together longer than that of a watch. */
 const roundMs = 3_000;
@@ -29,6 +31,8 @@ export async function runHistory(
   cluster: ModelCluster,
   logger: Logger = silentLogger,
 ): Promise<Violation | undefined> {
+  const escape = await tryReach(history, cluster, logger);
+  if (escape !== undefined) return escape;
   const states: (readonly string[])[] = [];
   for (const form of ['kindsIn', 'byName'] as const) {
     const world = new BundleWorld(cluster);

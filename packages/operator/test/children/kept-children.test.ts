@@ -44,6 +44,30 @@ const foreignGadget = { ...Gadget, crd: undefined };
 const named: [AnyKind, ...AnyKind[]] = [ConfigMap, Namespace, CustomResourceDefinition, foreignGadget];
 const groups = kindsIn('', 'apiextensions.k8s.io', 'gadgets.example.com');
 
+it('applies a kept child of a named kind in another namespace without a finalizer, and spares it', async () => {
+  const operator = new Operator<AnyKind>(Bundle).owns(ConfigMap).reconcile(async (ctx) => {
+    await ctx.apply(map('far', { ...keep, ...away }));
+  });
+  await using t = await testOperator(operator, options);
+  await t.apply(bundle('a', []));
+  await t.until(ConfigMap, 'far', undefined, away);
+  await remove(t, 'a');
+  expect(await t.get(ConfigMap, 'far', away)).toBeDefined();
+  expect(t.rbac().missing).toEqual([]);
+});
+
+it('says in the event Adopted that a kept child outlives its owner', async () => {
+  const operator = new Operator<AnyKind>(Bundle).owns(ConfigMap).reconcile(async (ctx) => {
+    await ctx.apply(map('data', keep));
+  });
+  await using t = await testOperator(operator, options);
+  await t.apply(map('data'));
+  await t.apply(bundle('a', []));
+  await untilEvent(t, 'adopted the existing ConfigMap default/data; it is kept, so it will outlive this Bundle');
+  await remove(t, 'a');
+  expect(await t.get(ConfigMap, 'data')).toBeDefined();
+});
+
 describe.for([
   { form: 'kinds by name', owns: named.map((kind) => ({ kind, deletable: true, optional: true })), pruned: named },
   { form: 'kindsIn', owns: [{ kind: groups, deletable: true }], pruned: [groups] },
@@ -64,15 +88,13 @@ describe.for([
     const undeletable = owns.map((owned) => ({ ...owned, deletable: false })) as never[];
     const plain = new Operator<AnyKind>(Bundle).reconcile(reconcile).adoptExisting(false);
     await using t = await testOperator(plain.owns(...undeletable), options);
-    await t.apply(
-      bundle('a', [map('near', { ...keep, labels: { tier: 'db' } }), map('far', { ...keep, ...away }), map('other')]),
-    );
+    await t.apply(bundle('a', [map('near', { ...keep, labels: { tier: 'db' } }), map('other')]));
     await t.until(ConfigMap, 'other');
     await edit(t, 'near', { labels: { tier: 'edited' } });
     await t.until(ConfigMap, 'near', ({ metadata }) => metadata.labels?.['tier'] === 'db');
     await remove(t, 'a');
     await t.untilGone(ConfigMap, 'other');
-    expect([await t.get(ConfigMap, 'near'), await t.get(ConfigMap, 'far', away)]).not.toContain(undefined);
+    expect(await t.get(ConfigMap, 'near')).toBeDefined();
     expect(t.rbac().missing).toEqual([]);
   });
 

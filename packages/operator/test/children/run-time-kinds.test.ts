@@ -6,7 +6,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { startTestCluster } from '../../src/testing/test-cluster.ts';
 import { runOperator } from '../../src/testing/test-operator.ts';
 import { ApiClient } from '../api-client.ts';
-import { Bundle, bundle, bundleOperator, Gadget, inventoryName, manifestOf, specOf } from '../bundles.ts';
+import { Bundle, bundle, bundleOperator, Gadget, inventoryName, manifestOf, specOf, unsorted } from '../bundles.ts';
 import { freezeWatch } from './child-fixtures.ts';
 
 const allowed = kindsIn('', 'gadgets.example.com');
@@ -129,6 +129,30 @@ describe("users' input", () => {
     await untilEvent(t, 'cannot also be its child');
   });
 
+  // Invariant `declared-reach`.
+  it('neither writes nor deletes a kept child in another namespace once the operator has no finalizer', async () => {
+    const plain = new Operator<AnyKind>(Bundle)
+      .reconcile(async (ctx) => {
+        for (const object of specOf(ctx).objects) await ctx.apply(object).catch(() => {});
+        await ctx.prune(allowed);
+      })
+      .owns({ kind: allowed, deletable: true })
+      .adoptExisting(false);
+    const releases = [bundleOperator(allowed), plain];
+    await using t = await testOperator(() => releases.shift() as typeof plain, options);
+    const far = { ...away, annotations: { 'k8sop.dev/keep': 'true' } };
+    await t.apply(bundle('a', [map('far', far)]));
+    await t.until(ConfigMap, 'far', undefined, away);
+    await t.restart();
+    for (const objects of [[map('far', { ...far, labels: { new: 'label' } })], [map('far', away)], []]) {
+      await t.apply(bundle('a', objects));
+      await t.idle();
+      const { metadata } = await t.until(ConfigMap, 'far', undefined, away);
+      expect(metadata).toMatchObject(far);
+      expect(metadata.labels).not.toHaveProperty('new');
+    }
+  });
+
   it('rejects watch: true outside .namespaces()', () =>
     inReconcile(async (ctx) => {
       await expect(ctx.get(Gadget, 'one', { ...away, watch: true })).rejects.toThrow('include away in .namespaces()');
@@ -217,6 +241,48 @@ describe('the cache of children', () => {
     await t.advance('12s');
     await t.idle();
     expect(statuses).toEqual([{ phase: 'Active' }]);
+    expect(requestsOf(t)).toEqual([]);
+  });
+
+  it('returns the same JSON for an unchanged Secret or ConfigMap, whether it sends the apply or skips it', async () => {
+    const results: string[] = [];
+    const operator = bundleOperator(allowed).reconcile(async (ctx) => {
+      results.push(JSON.stringify(await Promise.all(specOf(ctx).objects.map((object) => ctx.apply(object)))));
+    });
+    await using t = await testOperator(operator.requeueAfter('10s'), options);
+    await t.apply(bundle('a', unsorted));
+    await untilWatches(t, 'secrets', 1);
+    t.api.trace.clear();
+    await t.advance('12s');
+    await t.idle();
+    expect(requestsOf(t)).toEqual([]);
+    expect(results.length).toBeGreaterThan(1);
+    expect(results.at(-1)).toBe(results[0]);
+  });
+
+  it.for([405, 500, 503])('recreates a deleted child while its watch fails with %i', async (status) => {
+    await using t = await testOperator(bundleOperator(allowed).requeueAfter('10s'), options);
+    await t.apply(bundle('a', [gadget('one')]));
+    await untilWatches(t, gadgets, 1);
+    t.api.inject({ verb: 'watch', resource: gadgets }, { status });
+    t.api.closeWatches({ resource: gadgets });
+    await vi.waitFor(() => expect(t.api.trace.requests({ verb: 'watch', code: status })).not.toEqual([]), patience);
+    await t.delete(Gadget, 'one');
+    await t.advance('12s');
+    await t.idle();
+    expect(await t.get(Gadget, 'one')).toBeDefined();
+  });
+
+  it('still sends no request after its watch has reconnected', async () => {
+    await using t = await testOperator(bundleOperator(allowed).requeueAfter('10s'), options);
+    await t.apply(bundle('a', [gadget('one')]));
+    await untilWatches(t, gadgets, 1);
+    await t.advance('2s');
+    t.api.closeWatches({ resource: gadgets });
+    await untilWatches(t, gadgets, 2);
+    t.api.trace.clear();
+    await t.advance('12s');
+    await t.idle();
     expect(requestsOf(t)).toEqual([]);
   });
 

@@ -22,7 +22,7 @@ export interface OwnedKind {
   readonly metadataOnly?: boolean;
   /**
    * The generated RBAC rules grant `delete` on the kind. `ctx.prune`, `ctx.delete`, `onImmutable` and children in other namespaces need
-   * it. @default false
+   * it. So do adopting and keeping an existing child on OpenShift. @default false
    */
   readonly deletable?: boolean;
   /** Label selector of the children to watch. Give every child these labels: others are neither watched nor pruned. @default all */
@@ -158,6 +158,15 @@ export function declaredKinds({ kind, owns, watches, extraRequests = [] }: Contr
 /** Whether the controller uses `kindsIn`. */
 export function declaresGroups({ ownedGroups, usedGroups }: ControllerSpec): boolean {
   return ownedGroups !== undefined || usedGroups !== undefined;
+}
+
+/** Whether `kindsIn` lets the controller apply objects of this kind. Its users may then have written their manifests. */
+export function mayApplyInGroups(
+  { ownedGroups, usedGroups }: Pick<ControllerSpec, 'ownedGroups' | 'usedGroups'>,
+  kind: { readonly apiVersion: string },
+): boolean {
+  const patched = usedGroups?.filter(({ verbs, subresource }) => verbs.includes('patch') && subresource === undefined);
+  return includesKind(ownedGroups, kind) || includesKind(patched, kind);
 }
 
 /** Whether the controller cannot work without watching `kind`. */

@@ -17,6 +17,7 @@ import {
   controllerRef,
   findControllerRef,
   isOwnedBy,
+  keepAnnotation,
   labelledOwnerUid,
   ownerLabelMarks,
   ownerNameAnnotation,
@@ -25,14 +26,14 @@ import {
 } from '../../object/owner-ref.ts';
 import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
 import { applyEntry } from '../../write/field-set.ts';
-import type { ControllerSpec } from '../controller-spec.ts';
+import { type ControllerSpec, mayApplyInGroups } from '../controller-spec.ts';
 import { includesKind } from '../kinds-in.ts';
 import { otherReferences } from './keep-rules.ts';
 
 /** The options that determine whether children outside the owner's scope can be found for deletion. */
 export type ChildScope = Pick<
   ControllerSpec,
-  'finalizer' | 'owns' | 'ownedGroups' | 'namespaces' | 'namespaceSelector'
+  'finalizer' | 'owns' | 'ownedGroups' | 'usedGroups' | 'namespaces' | 'namespaceSelector'
 >;
 
 /** Whether an owner reference from `child` to `owner` is legal. */
@@ -52,24 +53,33 @@ export function withOwner<T extends KubeObject>(child: T, owner: KubeObject, sco
     const others = (metadata.ownerReferences ?? []).filter((reference) => reference.uid !== own.uid);
     return { ...child, metadata: { ...metadata, ownerReferences: [...others, own] } };
   }
-  const remedy = missingDeclaration(child, scope);
-  if (remedy !== undefined) {
-    throw new RuntimeError(
-      'OWNER_SCOPE',
-      `${child.kind} ${metadata.name} is outside the namespace of its owner ${owner.kind} ` +
-        `${owner.metadata.namespace}/${owner.metadata.name}, so garbage collection cannot delete it; ` +
-        `${remedy}, or apply it with { owned: false }`,
-    );
-  }
+  assertInReach(child, owner, scope, 'so garbage collection cannot delete it');
   return withOwnerLabels(child, owner);
 }
 
-/** `child` in the form of a kept child. Nothing has to delete it, so it needs no declaration. */
-export function asKept<T extends KubeObject>(child: T, owner: KubeObject): T {
+/**
+ * `child` in the form of a kept child. Nothing has to delete it, so it needs no declaration. But users write the manifests of `kindsIn`, so
+ * there it has the limits of any other child.
+ * @throws RuntimeError `OWNER_SCOPE`
+ */
+export function asKept<T extends KubeObject>(child: T, owner: KubeObject, scope: ChildScope): T {
+  if (!canReference(owner, child.metadata.namespace) && mayApplyInGroups(scope, child))
+    assertInReach(child, owner, scope, `and under kindsIn() the annotation ${keepAnnotation} lifts no limit`);
   const ownerReferences = child.metadata.ownerReferences && otherReferences(child, owner);
   return withOwnerLabels(
     { ...child, metadata: { ...child.metadata, ...(ownerReferences && { ownerReferences }) } },
     owner,
+  );
+}
+
+/** For a child outside its owner's namespace. */
+function assertInReach(child: KubeObject, owner: KubeObject, scope: ChildScope, consequence: string): void {
+  const remedy = missingDeclaration(child, scope);
+  if (remedy === undefined) return;
+  throw new RuntimeError(
+    'OWNER_SCOPE',
+    `${child.kind} ${child.metadata.name} is outside the namespace of its owner ${owner.kind} ${keyTextOf(owner)}, ` +
+      `${consequence}; ${remedy}, or apply it with { owned: false }`,
   );
 }
 
@@ -174,10 +184,8 @@ function namedHolder(text: string | undefined, uid: string, kind: ResourceKind):
 }
 
 /** What the author has to add so that the child is found when its owner is deleted. */
-function missingDeclaration(
-  child: KubeObject,
-  { finalizer, owns, ownedGroups, namespaces, namespaceSelector }: ChildScope,
-): string | undefined {
+function missingDeclaration(child: KubeObject, scope: ChildScope): string | undefined {
+  const { finalizer, owns, ownedGroups, namespaces, namespaceSelector } = scope;
   if (namespaceSelector !== undefined && child.metadata.namespace !== undefined) {
     return "put it into its owner's namespace, because with .namespaceSelector() another namespace may not be watched";
   }
@@ -194,7 +202,8 @@ function missingDeclaration(
   const { namespace, labels = {} } = child.metadata;
   if (namespace !== undefined && namespaces.length > 0 && !namespaces.includes(namespace))
     return `add ${namespace} to .namespaces()`;
-  if (owned === undefined) return undefined;
+  // Under `kindsIn`, a label must not decide the reach. The inventory finds the child without it.
+  if (owned === undefined || mayApplyInGroups(scope, child)) return undefined;
   const matches = parseLabelSelector(owned.labels ?? '');
   return matches(labels) ? undefined : `give it the labels that .owns(${child.kind}) selects (${owned.labels})`;
 }

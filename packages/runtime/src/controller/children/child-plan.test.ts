@@ -25,29 +25,51 @@ const marksOf = ({ metadata }: KubeObject) => [
 ];
 
 it.each([
-  [1, 'a manifest that keeps', { manifest: map(keep) }, 'labels', false, undefined],
-  [1, 'a child that was annotated by hand', { live: map(keep) }, 'labels', false, undefined],
-  [1, 'a kept child in another namespace', { manifest: map({ ...keep, ...away }) }, 'labels', false, undefined],
-  [1, 'a kept child in kindsIn', { spec: inGroups, manifest: map({ ...keep, ...away }) }, 'labels', false, 'groups'],
-  [2, "a child in its owner's namespace", {}, 'reference', false, undefined],
+  ['without a finalizer', { ...bare, ownedGroups: [kindsIn('')] }, 'call .withFinalizer()'],
+  ['outside .namespaces()', { ...inGroups, namespaces: ['home'] }, 'add away to .namespaces()'],
+  ['under .namespaceSelector()', { ...inGroups, namespaceSelector: 'shard=a' }, "put it into its owner's namespace"],
+  [
+    'of a group that is only used',
+    { ...bare, usedGroups: [{ groups: [''], verbs: ['patch'] }] },
+    'call .withFinalizer()',
+  ],
+])('row 1: rejects a kept child of kindsIn in another namespace %s', (_name, spec, remedy) => {
+  expect(() => plan({ spec, manifest: map({ ...keep, ...away }) })).toThrow(`lifts no limit; ${remedy}`);
+  expect(() => plan({ spec, manifest: map(away), live: map({ ...keep, ...away }) })).toThrow(remedy);
+});
+
+it.each([
   [
     2,
+    'a kept child of a group that is only read',
+    { spec: { ...bare, usedGroups: [{ groups: [''], verbs: ['get'] }] }, manifest: map({ ...keep, ...away }) },
+    'labels',
+    false,
+    undefined,
+  ],
+  [2, 'a manifest that keeps', { manifest: map(keep) }, 'labels', false, undefined],
+  [2, 'a child that was annotated by hand', { live: map(keep) }, 'labels', false, undefined],
+  [2, 'a kept child in another namespace', { manifest: map({ ...keep, ...away }) }, 'labels', false, undefined],
+  [2, 'a kept child in kindsIn', { spec: inGroups, manifest: map({ ...keep, ...away }) }, 'labels', false, 'groups'],
+  [3, "a child in its owner's namespace", {}, 'reference', false, undefined],
+  [
+    3,
     'a child of a cluster-scoped owner',
     { owner: { ...owner, metadata: { name: 'shop', uid: 'u' } } },
     'reference',
     false,
     undefined,
   ],
-  [2, 'a child in kindsIn', { spec: inGroups }, 'reference', false, 'groups'],
-  [3, 'a child in another namespace', { spec: byName, manifest: map(away) }, 'labels', true, 'keys'],
-  [3, 'a child in kindsIn in another namespace', { spec: inGroups, manifest: map(away) }, 'labels', true, 'groups'],
+  [3, 'a child in kindsIn', { spec: inGroups }, 'reference', false, 'groups'],
+  [4, 'a child in another namespace', { spec: byName, manifest: map(away) }, 'labels', true, 'keys'],
+  [4, 'a child in kindsIn in another namespace', { spec: inGroups, manifest: map(away) }, 'labels', true, 'groups'],
 ])('row %i: marks and lists %s', (_row, _name, facts, marks, isOursToDelete, inventory) => {
   const planned = plan(facts);
   expect(marksOf(planned.desired)).toEqual([marks]);
   expect(planned).toMatchObject({ isOursToDelete, inventory });
 });
 
-it('row 4: rejects a child in another namespace that nothing would delete', () => {
+it('row 5: rejects a child in another namespace that nothing would delete', () => {
   expect(() => plan({ manifest: map(away) })).toThrow(expect.objectContaining({ code: 'OWNER_SCOPE' }));
 });
 

@@ -2,12 +2,15 @@
  * How a manifest is applied as a child: its marks, and where its owner lists it. Pure; `apply-object.ts` sends it. The first row that fits
  * decides.
  *
- * | The child                         | Its marks       | `isOursToDelete` | `inventory` in `kindsIn` | `inventory` otherwise |
- * |-----------------------------------|-----------------|------------------|--------------------------|-----------------------|
- * | 1. is kept (`keep-rules.ts`)      | owner labels    | false            | `groups`                 | none                  |
- * | 2. may have an owner reference    | owner reference | false            | `groups`                 | none                  |
- * | 3. is declared, so it is found    | owner labels    | true             | `groups`                 | `keys`                |
- * | 4. would be left behind           | `OWNER_SCOPE`   |                  |                          |                       |
+ * | The child                                                | Its marks       | `isOursToDelete` | `inventory` in `kindsIn`, or else |
+ * |----------------------------------------------------------|-----------------|------------------|-----------------------------------|
+ * | 1. is in `kindsIn`, and outside what is declared         | `OWNER_SCOPE`   |                  |                                   |
+ * | 2. is kept (`keep-rules.ts`)                             | owner labels    | false            | `groups`, none                    |
+ * | 3. may have an owner reference                           | owner reference | false            | `groups`, none                    |
+ * | 4. is declared, so that the owner's finalizer finds it   | owner labels    | true             | `groups`, `keys`                  |
+ * | 5. would be left behind                                  | `OWNER_SCOPE`   |                  |                                   |
+ *
+ * Row 1 is the invariant `declared-reach`.
  */
 import type { KubeObject } from '../../object/kube-object.ts';
 import type { ApplyOptions, OnImmutable } from '../context/context.ts';
@@ -47,7 +50,7 @@ export function planChild({ spec, owner, manifest, options, live }: ChildFacts):
   const keeps = isKeptAfter(manifest, live, spec);
   const isOursToDelete = !keeps && !canReference(owner, manifest.metadata.namespace);
   return {
-    desired: keeps ? asKept(manifest, owner) : withOwner(manifest, owner, spec),
+    desired: keeps ? asKept(manifest, owner, spec) : withOwner(manifest, owner, spec),
     keeps,
     isOursToDelete,
     inventory: isInGroups ? 'groups' : isOursToDelete ? 'keys' : undefined,

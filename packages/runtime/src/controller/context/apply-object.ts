@@ -16,12 +16,17 @@ import {
 } from '../children/child-admission.ts';
 import type { Takeover } from '../children/child-claim.ts';
 import { isOwnedKind, type Parent } from '../children/child-deletion.ts';
-import { hasEarlierManager, isSelfOrOwner } from '../children/child-ownership.ts';
+import { canReference, hasEarlierManager, isSelfOrOwner } from '../children/child-ownership.ts';
 import { planChild } from '../children/child-plan.ts';
 import { isImmutable } from '../children/child-replacement.ts';
 import { accessTo, type Actor } from '../children/object-access.ts';
-import { adoptionConflict, notReplaced } from '../children/ownership-errors.ts';
-import { type ControllerSpec, declaresUse } from '../controller-spec.ts';
+import {
+  adoptionConflict,
+  isOwnerChangeForbidden,
+  notReplaced,
+  ownerChangeForbidden,
+} from '../children/ownership-errors.ts';
+import { type ControllerSpec, declaresUse, mayApplyInGroups } from '../controller-spec.ts';
 import { reportConflicts } from '../diagnostics/conflict-report.ts';
 import type { ReconcileAdvice } from '../diagnostics/reconcile-advice.ts';
 import { includesKind } from '../kinds-in.ts';
@@ -75,7 +80,10 @@ export class ObjectApplier {
 
   /** Users write both the manifests and their object's owner references. Together, these would bypass the rules for children. */
   #assertNoOwnerInGroups(desired: KubeObject): void {
-    if (refersToKind(desired, this.#object) || !includesKind(this.#environment.spec.ownedGroups, desired)) return;
+    const { spec } = this.#environment;
+    const isNear = canReference(this.#object, desired.metadata.namespace);
+    const isInGroups = isNear ? includesKind(spec.ownedGroups, desired) : mayApplyInGroups(spec, desired);
+    if (refersToKind(desired, this.#object) || !isInGroups) return;
     throw new RuntimeError(
       'OPTION_INVALID',
       `${desired.kind} ${keyTextOf(desired)} owns this ${this.#object.kind}, so it cannot also be its child; omit it, or apply it with { owned: false }`,
@@ -126,6 +134,7 @@ export class ObjectApplier {
   async #replaceOrFail(child: PlannedChild, actor: Actor, { rejection, present, takeover }: Rejected): Promise<never> {
     const { spec, replacement } = this.#environment;
     const { kind, desired, keeps, onImmutable } = child;
+    if (isOwnerChangeForbidden(rejection)) throw ownerChangeForbidden(rejection, desired, { keeps });
     if (takeover === 'adopted' && present !== undefined && isRuntimeError(rejection, 'APPLY_CONFLICT'))
       throw adoptionConflict(rejection, { kind, present, owner: this.#object, fieldManager: spec.fieldManager });
     if (keeps || (present !== undefined && isKept(present)))
@@ -202,13 +211,12 @@ export class ObjectApplier {
       return;
     }
     const remedy = 'to reject this, set .adoptExisting(false)';
-    this.#reconcile.ctx.log.warn('adopted an existing object; it will be deleted with its new owner', {
-      ...fields,
-      remedy,
-    });
+    const fate = (owner: string): string =>
+      isKept(child) ? `it is kept, so it will outlive ${owner}` : `it will be deleted with ${owner}`;
+    this.#reconcile.ctx.log.warn(`adopted an existing object; ${fate('its new owner')}`, { ...fields, remedy });
     await this.#reconcile.ctx.event(
       'Adopted',
-      `adopted the existing ${fields.kind} ${fields.object}; it will be deleted with this ${this.#object.kind}`,
+      `adopted the existing ${fields.kind} ${fields.object}; ${fate(`this ${this.#object.kind}`)}`,
     );
   }
 
