@@ -37,6 +37,11 @@ export {
   Raw,
   withRules,
 } from '@k8sop/builders/crd';
+export {
+  type Static,
+  /** TypeBox's schema constructors, for the `spec` and `status` of `customResource`: `Type.Object({ image: Type.String() })`. */
+  Type,
+} from 'typebox';
 export { Duration } from './duration.ts';
 export {
   Action,
