@@ -72,6 +72,7 @@ const boundaries: Boundary[] = [
   ['packages/runtime/src/client/auth-provider.ts', [...runtime, '@kubernetes/client-node'], layers.slice(2)],
   ['packages/apiserver/src/**', apiserver],
   ['packages/operator/src/**', operator],
+  ['packages/operator/src/index.ts', [...operator, 'typebox']],
   ...layered('packages/operator/src', operatorLayers, operator),
   ...layered('packages/operator/src/webhooks', webhookLayers, operator, after('webhooks', operatorLayers)),
   [
@@ -81,7 +82,7 @@ const boundaries: Boundary[] = [
   ],
   ['packages/operator/src/{plan,testing}/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/runtime']],
   ['packages/cli/src/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/operator', '@k8sop/runtime']],
-  ['apps/*/src/**', ['node:*', 'typebox', '@k8sop/builders', '@k8sop/operator']],
+  ['apps/*/src/**', ['node:*', '@k8sop/builders', '@k8sop/operator']],
   ['apps/webapp-operator/src/**', ['k8sop']], // as its users write it
   ['apps/replicated-kv/src/**', ['node:*', '@k8sop/raft-core', '@k8sop/raft-level']],
 ];

@@ -154,62 +154,99 @@ importers:
   apps/ha-webapp-operator:
     dependencies:
       '@k8sop/builders':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/builders
       '@k8sop/operator':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/operator
-      typebox:
-        specifier: 'catalog:'
-        version: 1.4.3
     devDependencies:
       '@k8sop/apiserver':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/apiserver
       '@k8sop/cli':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/cli
+      '@types/node':
+        specifier: ^24.0.0
+        version: 24.19.2
+      typescript:
+        specifier: ^7.0.2
+        version: 7.0.2
       undici:
-        specifier: 'catalog:'
+        specifier: ^8.14.1
         version: 8.14.1
+      vitest:
+        specifier: ^5.1.1
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(jiti@2.7.0)(terser@5.51.4)(yaml@2.9.1))
 
   apps/manifests:
     dependencies:
       '@k8sop/builders':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/builders
     devDependencies:
       '@k8sop/apiserver':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/apiserver
+      '@types/node':
+        specifier: ^24.0.0
+        version: 24.19.2
+      typescript:
+        specifier: ^7.0.2
+        version: 7.0.2
       undici:
-        specifier: 'catalog:'
+        specifier: ^8.14.1
         version: 8.14.1
+      vitest:
+        specifier: ^5.1.1
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(jiti@2.7.0)(terser@5.51.4)(yaml@2.9.1))
       yaml:
-        specifier: 'catalog:'
+        specifier: ^2.9.1
         version: 2.9.1
 
   apps/replicated-kv:
     dependencies:
       '@k8sop/raft-core':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/raft-core
       '@k8sop/raft-level':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/raft-level
+    devDependencies:
+      '@types/node':
+        specifier: ^24.0.0
+        version: 24.19.2
+      typescript:
+        specifier: ^7.0.2
+        version: 7.0.2
+      vitest:
+        specifier: ^5.1.1
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(jiti@2.7.0)(terser@5.51.4)(yaml@2.9.1))
 
   apps/sidecar-injector:
     dependencies:
       '@k8sop/builders':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/builders
       '@k8sop/operator':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/operator
     devDependencies:
+      '@k8sop/apiserver':
+        specifier: ^0.7.0
+        version: link:../../packages/apiserver
       '@k8sop/cli':
-        specifier: workspace:*
+        specifier: ^0.7.0
         version: link:../../packages/cli
+      '@types/node':
+        specifier: ^24.0.0
+        version: 24.19.2
+      typescript:
+        specifier: ^7.0.2
+        version: 7.0.2
+      vitest:
+        specifier: ^5.1.1
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(jiti@2.7.0)(terser@5.51.4)(yaml@2.9.1))
 
   apps/webapp-operator:
     dependencies:
@@ -384,9 +421,6 @@ importers:
       '@k8sop/operator':
         specifier: workspace:*
         version: link:../operator
-      typebox:
-        specifier: 'catalog:'
-        version: 1.4.3
     devDependencies:
       '@k8sop/apiserver':
         specifier: workspace:*

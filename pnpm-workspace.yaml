@@ -7,6 +7,8 @@ packages:
   - demo
   # The root is the package k8sop. In this form changesets finds it and turbo does not, which would run the root's scripts recursively.
   - "{.,scripts}"
+# The apps have ordinary version ranges, so that a copy installs outside of this repository.
+linkWorkspacePackages: true
 nodeVersion: 24.21.0
 pmOnFail: ignore
 engineStrict: true

@@ -40,11 +40,15 @@ export function buildPackages(): void {
 }
 
 /** Packs a built package into `destination`, and returns the file's path. */
-export function pack({ name, version, folder }: Package, destination: string): string {
-  runQuietly(folder, 'pnpm', 'pack', '--pack-destination', destination);
-  const file = join(destination, `${name.replace('@', '').replace('/', '-')}-${version}.tgz`);
-  unlinkWhatIsNotPacked(file, folder);
+export function pack(one: Package, destination: string): string {
+  runQuietly(one.folder, 'pnpm', 'pack', '--pack-destination', destination);
+  const file = join(destination, packedName(one));
+  unlinkWhatIsNotPacked(file, one.folder);
   return file;
+}
+
+export function packedName({ name, version }: Package): string {
+  return `${name.replace('@', '').replace('/', '-')}-${version}.tgz`;
 }
 
 /** In the Markdown of a packed file, a link to a file that is not packed becomes its text and its path in the repository. */

@@ -32,11 +32,11 @@ const opensWithConcept = (file: string): boolean =>
 const isLarge = (file: string): boolean =>
   basename(file) !== 'pnpm-lock.yaml' && statSync(resolve(root, file)).size > largestBytes;
 
-/** Users copy it: what it installs follows their clock, and the lockfile pins it here. */
-const template = 'apps/webapp-operator/package.json';
+/** Users copy the apps: what these install follows their clock, and the lockfile pins it here. */
+const isApp = (file: string): boolean => file.startsWith('apps/');
 /** Dependencies that users' programs import as well: with a range, they and k8sop get one copy. */
 const met = ['@types/node', 'prom-client', 'typebox'];
-const isManifest = (file: string): boolean => basename(file) === 'package.json' && file !== template;
+const isManifest = (file: string): boolean => basename(file) === 'package.json' && !isApp(file);
 const exact = /^(\d+\.\d+\.\d+|workspace:(\*|\d+\.\d+\.\d+)|catalog:|npm:.*@\d+\.\d+\.\d+)$/;
 function looseVersions(file: string): string[] {
   const { dependencies = {}, devDependencies = {} } = JSON.parse(read(file)) as Record<string, Record<string, string>>;
@@ -97,6 +97,16 @@ describe('the tree', () => {
 
   it('pins everything that it runs on', () => {
     expect(tracked.filter(isManifest).flatMap(looseVersions)).toEqual([]);
+  });
+
+  it('has apps that need nothing of the workspace', () => {
+    const reachesOut = /workspace:|catalog:|@k8sop\/source|['"]\.\.\/\.\.\//;
+    expect(tracked.filter(isApp).filter((file) => reachesOut.test(read(file)))).toEqual([]);
+  });
+
+  it.each(['Containerfile', '.dockerignore'])('has the %s of the template in each app that has one', (name) => {
+    const copies = tracked.filter(isApp).filter((file) => basename(file) === name);
+    expect(copies.filter((file) => read(file) !== read(`apps/webapp-operator/${name}`))).toEqual([]);
   });
 
   it('bundles into k8sop the versions of the catalog, with which the packages are tested', () => {

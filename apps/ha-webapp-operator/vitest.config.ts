@@ -1,3 +1,2 @@
-import { fastTestsOf } from '../../vitest.shared.ts';
-
-export default fastTestsOf(import.meta.dirname);
+/** The tests start servers, which takes a while on a busy machine. */
+export default { test: { testTimeout: 60_000 } };

@@ -1,9 +1,7 @@
 import { defineConfig } from 'tsup';
 import { packageBuild } from '../../scripts/release/package-build.ts';
 
-export default defineConfig(
-  packageBuild({
-    folder: import.meta.dirname,
-    entry: { index: 'src/index.ts', 'bin/k8sop': 'src/bin/k8sop.ts' },
-  }),
-);
+export default defineConfig({
+  ...packageBuild({ folder: import.meta.dirname, entry: { index: 'src/index.ts', 'bin/k8sop': 'src/bin/k8sop.ts' } }),
+  inject: ['../../scripts/require-node.mjs'],
+});

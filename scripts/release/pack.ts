@@ -2,25 +2,65 @@
  * Builds and packs, and prints the name of each file. Progress goes to stderr.
  *
  *     npm run pack                 the package k8sop, which contains all others
- *     npm run pack -- --all        also every separate package
- *     npm run pack -- --out DIR    into DIR instead of the repository's root
+ *     npm run pack -- --separate   the @k8sop/* packages and a pnpm-workspace.yaml, as the only files of the folder packed
+ *     npm run pack -- --all        every published package
+ *     npm run pack -- --out DIR    into DIR instead, whose other files stay
  */
-import { relative, resolve } from 'node:path';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildPackages, pack, publishedPackages, root } from '../packages.ts';
+import { buildPackages, type Package, pack, packedName, publishedPackages, root } from '../packages.ts';
 
 try {
-  const { values } = parseArgs({ options: { all: { type: 'boolean' }, out: { type: 'string', default: '.' } } });
-  if (values.all) {
-    console.error('Building the separate packages…');
-    buildPackages();
-  }
-  for (const one of publishedPackages().filter(({ name }) => values.all || name === 'k8sop')) {
-    console.error(`Packing ${one.name} ${one.version}…`);
-    const file = pack(one, resolve(root, values.out));
-    console.log(file.startsWith(`${root}/`) ? relative(root, file) : file);
+  const { values } = parseArgs({
+    options: { all: { type: 'boolean' }, separate: { type: 'boolean' }, out: { type: 'string' } },
+  });
+  if (values.all && values.separate) throw new Error('--all and --separate exclude each other');
+  if (values.separate) packSeparate(values.out);
+  else {
+    const chosen = publishedPackages().filter(({ name }) => values.all || name === 'k8sop');
+    packInto(resolve(root, values.out ?? '.'), chosen);
   }
 } catch (error) {
   console.error(`pack: ${(error as Error).message}`);
   process.exitCode = 1;
+}
+
+function packSeparate(out: string | undefined): void {
+  const folder = resolve(root, out ?? 'packed');
+  // Users install k8sop-*.tgz, which must not match the files of an earlier version.
+  if (out === undefined) rmSync(folder, { recursive: true, force: true });
+  const packages = publishedPackages().filter(({ name }) => name.startsWith('@k8sop/'));
+  const [file, settings] = [join(folder, 'pnpm-workspace.yaml'), pnpmSettings(packages)];
+  if (existsSync(file) && readFileSync(file, 'utf8') !== settings)
+    throw new Error(`${file} exists with other settings; pack into another folder, and merge the two files`);
+  packInto(folder, packages);
+  writeFileSync(file, settings);
+  print(file);
+}
+
+function packInto(folder: string, packages: readonly Package[]): void {
+  if (packages.some(({ name }) => name !== 'k8sop')) {
+    console.error('Building the separate packages…');
+    buildPackages();
+  }
+  for (const one of packages) {
+    console.error(`Packing ${one.name} ${one.version}…`);
+    print(pack(one, folder));
+  }
+}
+
+function pnpmSettings(packages: readonly Package[]): string {
+  return `# Without these, pnpm asks the registry for the packages' dependencies on each other.
+overrides:
+${packages.map((one) => `  "${one.name}": file:${packedName(one)}`).join('\n')}
+# Both packages work without their install scripts.
+allowBuilds:
+  classic-level: false
+  protobufjs: false
+`;
+}
+
+function print(file: string): void {
+  console.log(file.startsWith(`${root}/`) ? relative(root, file) : file);
 }

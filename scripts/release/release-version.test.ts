@@ -36,9 +36,10 @@ describe('setVersion', () => {
       'packages/builders/package.json': manifest('@k8sop/builders'),
       'packages/runtime/package.json': manifest('@k8sop/runtime'),
       'packages/create/package.json': manifest('create-k8sop', { dependencies: { k8sop: 'workspace:1.0.0' } }),
+      'packages/app/package.json': manifest('app', { private: true, dependencies: { '@k8sop/builders': '^1.0.0' } }),
       'README.md': 'npx ./k8sop-1.0.0.tgz; image:1.0.0\n',
       'CHANGELOG.md': '# Changelog\n\n## 1.0.0\n\n- First.\n',
-      '.changeset/config.json': JSON.stringify({ ...config, ignore: [] }),
+      '.changeset/config.json': JSON.stringify({ ...config, ignore: ['app'] }),
       ...extraFiles,
     };
     for (const [file, text] of Object.entries(files)) {
@@ -63,6 +64,17 @@ describe('setVersion', () => {
     });
     expect(read('README.md')).toBe('npx ./k8sop-1.1.0.tgz; image:1.0.0\n');
     expect(pendingChangesets(tree)).toEqual([]);
+  });
+
+  it('updates the ranges of an app, also if the version exceeds the level of the changesets', async () => {
+    const { tree, read } = workspace({ '.changeset/a.md': '---\n"@k8sop/runtime": patch\n---\n\nFaster.\n' });
+
+    await setVersion(tree, '2.0.0');
+
+    expect(JSON.parse(read('packages/app/package.json'))).toMatchObject({
+      version: '1.0.0',
+      dependencies: { '@k8sop/builders': '^2.0.0' },
+    });
   });
 
   it("writes each note into its package's changelog and into that of k8sop", async () => {

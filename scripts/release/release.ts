@@ -24,6 +24,7 @@ try {
   else if (values.publish) throw new Error('--version and --publish exclude each other; commit the new version first');
   else {
     await setVersion(root, values.version);
+    runQuietly(root, 'pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile'); // it has the apps' version ranges
     console.log(`The version is ${values.version}. Review CHANGELOG.md, commit, and run npm run release.`);
   }
 } catch (error) {

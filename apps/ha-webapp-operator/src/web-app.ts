@@ -1,6 +1,5 @@
 import { Container, Deployment, Selector, Service } from '@k8sop/builders';
-import { Action, Conditions, customResource, type HandlerContext } from '@k8sop/operator';
-import { Type } from 'typebox';
+import { Action, Conditions, customResource, type HandlerContext, Type } from '@k8sop/operator';
 
 /** The custom resource: a container image to run, and how many copies. */
 export const WebApp = customResource({

@@ -10,7 +10,8 @@ import { freeBase } from './free-ports.ts';
 
 const folder = dirname(import.meta.dirname);
 const readme = readFileSync(`${folder}/README.md`, 'utf8');
-const script = [...readme.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, code]) => code).join('\n');
+const tutorial = readme.slice(readme.indexOf('\n## ')); // after the installation
+const script = [...tutorial.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, code]) => code).join('\n');
 const expected = [...script.matchAll(/^# => (.*)$/gm)].map(([, text]) => text);
 
 describe('the tutorial', () => {

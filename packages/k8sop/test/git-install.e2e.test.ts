@@ -1,13 +1,12 @@
 /**
  * Installing from this repository's git URL, where the package manager clones and builds it and leaves no build tools
- * behind, and packing in a fresh clone.
+ * behind, and starting a project in a fresh clone.
  */
-import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { checkout, EmptyProject, mustRun, pnpm, run } from '../../cli/test/empty-project.ts';
-import { compile, expectedCheck } from './new-operator.ts';
+import { checkout, EmptyProject, mustRun, pnpm } from '../../cli/test/empty-project.ts';
+import { compile, expectedCheck, quickStart } from './new-operator.ts';
 
 /** `installed.e2e.test.ts` tests the package in depth. This shows that a build from git has the modules, commands and template. */
 async function useInstalled(project: EmptyProject): Promise<string> {
@@ -46,15 +45,20 @@ it('pnpm installs it too, once its build is allowed', { timeout: 600_000 }, asyn
   expect(await useInstalled(project)).toContain(reconciled);
 });
 
-it('a fresh clone packs the package as the README does', { timeout: 600_000 }, async () => {
+it("a fresh clone starts a project with the README's command, although npx may not install", {
+  timeout: 600_000,
+}, async () => {
   await using project = await EmptyProject.create();
-  const clone = join(project.folder, 'clone');
+  const [clone, folder] = [join(project.folder, 'clone'), join(project.folder, 'my-operator')];
   await mustRun(project.folder, 'git', 'clone', '--quiet', checkout, clone);
-  const { code, stdout, stderr } = await run(clone, 'npm', 'run', '--silent', 'pack');
-  expect({ code, stdout, stderr }).toEqual({
-    code: 0,
-    stdout: expect.stringMatching(/^k8sop-[\d.]+\.tgz\n$/),
-    stderr: expect.stringContaining('Packing k8sop'),
-  });
-  expect(existsSync(join(clone, stdout.trim()))).toBe(true);
+  const [create] = (await quickStart()).split('\n');
+
+  const stdout = await mustRun(clone, 'env', 'npm_config_yes=false', 'sh', '-c', `${create} --ha`);
+
+  expect(stdout).toContain('cd ../my-operator');
+  expect(await readFile(join(folder, 'src/operator.ts'), 'utf8')).toContain('RaftConfig');
+  const { dependencies, optionalDependencies } = JSON.parse(await readFile(join(folder, 'package.json'), 'utf8'));
+  expect(optionalDependencies).toBeUndefined(); // this Node is recent
+  expect(dependencies).toEqual({ k8sop: expect.stringMatching(/^file:k8sop-[\d.]+\.tgz$/) });
+  expect(await mustRun(folder, 'tar', 'tzf', dependencies.k8sop.slice('file:'.length))).toContain('dist/bin/k8sop.js');
 });

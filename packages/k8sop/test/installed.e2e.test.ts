@@ -243,7 +243,7 @@ describe('the installed package k8sop', () => {
       await using outside = await EmptyProject.create();
       const folder = join(outside.folder, 'mine');
       await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', folder, flag, value);
-      expect(await readFile(join(folder, 'README.md'), 'utf8')).not.toMatch(/\.\.\/|apps\/|pnpm|@k8sop\/source/);
+      expect(await readFile(join(folder, 'README.md'), 'utf8')).not.toMatch(/\.\.\/|apps\/|pnpm|\.tgz/);
       await pnpm(folder, 'install', '--prefer-offline'); // links instead of unpacking; the first hour below uses npm
       await mustRun(folder, 'npm', 'run', 'typecheck');
       expect(await mustRun(folder, 'npm', 'test')).toMatch(/Tests.*\d passed/);
@@ -329,15 +329,15 @@ describe('the installed package k8sop', () => {
     afterAll(() => started[Symbol.asyncDispose]());
 
     it('leads from the packed file to an operator that runs', async () => {
-      const [pack, ...commands] = (await quickStart()).split('\n');
-      expect(pack).toBe('npm run pack');
+      // `git-install.e2e.test.ts` runs the first command, which needs a clone.
+      const [create = '', ...commands] = (await quickStart()).split('\n');
       expect(commands.at(-1)).toBe('npm run dev');
-      const autoConfirm = 'export npm_config_yes=true'; // npx asks whether it may install
+      const fromFile = create.replace('npm run new --', `npx --yes ./${packed} new`);
       const stdout = await mustRun(
         join(started.folder, 'checkout'),
         'bash',
         '-ec',
-        `${autoConfirm}\n${commands.join('\n')} -- --once`,
+        `${fromFile}\n${commands.join('\n')} -- --once`,
       );
       expect(stdout).toMatch(/Tests.*4 passed/);
       expect(stdout).toContain('patch deployments.apps default/shop');
@@ -444,14 +444,14 @@ describe('the installed package k8sop', () => {
     expect(outcome).toEqual({ code: 1, stdout: '', stderr: `k8sop manifests: ${message} [MODULE_INVALID]\n` });
   });
 
-  it('prints in one line that Node is too old', async () => {
+  it('prints that Node is too old, and the command that supplies a newer one', async () => {
     await project.write(
       'old.mjs',
       "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.20.2' } });\n",
     );
     const { code, stdout, stderr } = await project.module("import 'k8sop';", '--import=./old.mjs');
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
-    expect(stderr).toMatch(/^k8sop needs Node >= 22\.19 .*\n$/);
+    expect(stderr).toMatch(/^k8sop needs Node >= 22\.19 .*\n {2}export PATH=.*npx --yes 'node-.*\n$/);
   });
 
   it.each(['k8sop', 'k8sop-apiserver', 'k8sop-manifests', 'k8sop-raft'])('installs the command %s', async (command) => {

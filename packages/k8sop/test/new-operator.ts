@@ -21,7 +21,7 @@ const compiler = program('typescript-7', 'bin/tsc');
 /** The commands of the README's shell block that starts a project, without comments. */
 export async function quickStart(): Promise<string> {
   const blocks = codeBlocks(await readFile(join(checkout, 'README.md'), 'utf8'));
-  const { code } = blocks.find((block) => block.code.startsWith('npm run pack')) ?? { code: '' };
+  const { code } = blocks.find((block) => block.code.startsWith('npm run new')) ?? { code: '' };
   return code.replaceAll(/ +#.*$/gm, '').trim();
 }
 

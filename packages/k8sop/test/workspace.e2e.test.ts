@@ -36,7 +36,7 @@ describe('a fresh clone', { timeout: 180_000 }, () => {
     expect(await pnpm(clone, 'build', `--filter=${small}`)).toContain('2 successful');
     expect(await pnpm(clone, 'typecheck', `--filter=${small}`)).toContain('1 successful');
     append(`${folder}/src/resolver.ts`, "console.log('left over');");
-    await expect(pnpm(clone, 'lint', folder)).rejects.toThrow('no-console');
+    await expect(pnpm(clone, 'turbo', 'run', 'lint', '--', folder)).rejects.toThrow('no-console');
   });
 
   it("fails a package's test script and turbo run test when a source file is broken", async () => {
@@ -65,8 +65,10 @@ describe('a fresh clone', { timeout: 180_000 }, () => {
     expect(tasks.map((task) => task.package)).not.toContain('k8sop');
   });
 
-  it('runs npm test in the folder of a sample', async () => {
-    expect(await mustRun(join(clone, 'apps/ha-webapp-operator'), 'npm', 'test')).toMatch(/Tests +\d+ passed/);
+  it("builds an app's packages before its types, and then runs npm test in its folder", async () => {
+    expect(await pnpm(clone, 'typecheck', '--filter=./apps/replicated-kv')).toContain('@k8sop/raft-level:build');
+    const app = join(clone, 'apps/replicated-kv');
+    expect(await mustRun(app, 'npm', 'test', 'transport')).toMatch(/Tests +\d+ passed/);
   });
 
   // `pnpm outdated` reads the same list, but its output depends on the registry.
@@ -80,7 +82,7 @@ describe('a fresh clone', { timeout: 180_000 }, () => {
     const versions = (): Set<string> =>
       new Set(globSync(manifests, { cwd: clone }).map((file) => JSON.parse(read(file)).version));
     const before = versions();
-    write('.changeset/note.md', `---\n"${small}": patch\n---\n\nFinds peers sooner.\n`);
+    write('.changeset/note.md', `---\n"${small}": minor\n---\n\nFinds peers sooner.\n`);
 
     await pnpm(clone, 'changeset', 'version');
 
@@ -90,5 +92,6 @@ describe('a fresh clone', { timeout: 180_000 }, () => {
     expect(read(`${folder}/CHANGELOG.md`)).toContain('Finds peers sooner.');
     expect(read('CHANGELOG.md')).toContain(`\n## ${next}\n`);
     expect(globSync('.changeset/*.md', { cwd: clone })).toEqual([]);
+    expect(JSON.parse(read('apps/manifests/package.json')).dependencies).toEqual({ '@k8sop/builders': `^${next}` });
   });
 });

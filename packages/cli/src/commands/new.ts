@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDns1035Label, shellWord } from '@k8sop/builders/syntax';
-import { type Command, onlyOne, readArguments, UsageError } from './command.ts';
+import { type Command, onlyOne, type Output, readArguments, UsageError } from './command.ts';
 import { sourcesFromCrd } from './new-from-crd.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
 
@@ -25,8 +25,7 @@ const samples: Readonly<Record<string, Sample>> = {
   'replicated-kv': { start: { script: 'node src/main.ts' }, next: 'cat README.md' },
 };
 
-export const newCommand: Command = {
-  usage: `Usage: k8sop new FOLDER [--crd FILE [--kind KIND]] [--ha] [--sample NAME]
+const usage = `Usage: k8sop new FOLDER [--crd FILE [--kind KIND]] [--ha] [--sample NAME]
 
 Writes a project with its tests into a new folder. k8sop never regenerates these files. An operator is deployed under the
 folder's name.
@@ -39,49 +38,60 @@ folder's name.
                    sidecar-injector     an admission webhook that adds a sidecar to labelled pods
                    manifests            an application's manifests, written with the builders only
                    replicated-kv        a key-value store on raft-core, without Kubernetes
-`,
-  async run(args, output) {
-    const { values, positionals } = readArguments(args, {
-      crd: { type: 'string' },
-      kind: { type: 'string' },
-      ha: { type: 'boolean', default: false },
-      sample: { type: 'string', default: template },
-    });
-    const folder = onlyOne(positionals, 'the FOLDER to create, such as my-operator');
-    const sample = Object.hasOwn(samples, values.sample) ? samples[values.sample] : undefined;
-    if (sample === undefined) {
-      throw new UsageError(`--sample ${values.sample} does not exist; use one of ${Object.keys(samples).join(', ')}`);
-    }
-    if (values.ha && values.sample !== template) throw new UsageError(`--ha applies only to the sample ${template}`);
-    if (values.crd !== undefined && values.sample !== template)
-      throw new UsageError('--crd and --sample exclude each other');
-    if (values.kind !== undefined && values.crd === undefined) throw new UsageError('--kind applies only with --crd');
-    const name = basename(resolve(folder));
-    if (name.length > 42 || !isDns1035Label(name)) {
-      throw new UsageError(
-        `${JSON.stringify(name)} is also the project's name: use at most 42 of a-z, 0-9 and "-", beginning with a letter`,
-      );
-    }
-    if (existsSync(folder)) throw new UsageError(`${folder} exists; choose another name, or remove it`);
-    const warn = (message: string): void => output.err(`k8sop new: ${message}\n`);
-    const election = electionOf(name, values.ha);
-    const own =
-      values.crd === undefined
-        ? undefined
-        : await sourcesFromCrd(values.crd, { name, election, kind: values.kind }, warn);
-    // The project appears completely or not at all.
-    const scratch = `${resolve(folder)}-${randomUUID()}`;
-    await mkdir(scratch, { recursive: true });
-    try {
-      await writeProject(scratch, { ...sample, name, from: values.sample, ha: values.ha });
-      if (own !== undefined) await replaceSources(scratch, own);
-      await rename(scratch, folder);
-    } finally {
-      await rm(scratch, { recursive: true, force: true });
-    }
-    output.out(`Created ${folder}. Next:\n\n  cd ${shellWord(folder)}\n  npm install\n  npm test\n  ${sample.next}\n`);
-  },
-};
+`;
+
+/** Changes the files of a project, before the project appears under its name. */
+type Completion = (folder: string) => Promise<void>;
+
+export const newCommand: Command = { usage, run: (args, output) => create(args, output) };
+
+/** The command with a last step, for `npm run new` in a clone. */
+export function newCommandWith(complete: Completion): Command {
+  return { usage, run: (args, output) => create(args, output, complete) };
+}
+
+async function create(args: readonly string[], output: Output, complete?: Completion): Promise<void> {
+  const { values, positionals } = readArguments(args, {
+    crd: { type: 'string' },
+    kind: { type: 'string' },
+    ha: { type: 'boolean', default: false },
+    sample: { type: 'string', default: template },
+  });
+  const folder = onlyOne(positionals, 'the FOLDER to create, such as my-operator');
+  const sample = Object.hasOwn(samples, values.sample) ? samples[values.sample] : undefined;
+  if (sample === undefined) {
+    throw new UsageError(`--sample ${values.sample} does not exist; use one of ${Object.keys(samples).join(', ')}`);
+  }
+  if (values.ha && values.sample !== template) throw new UsageError(`--ha applies only to the sample ${template}`);
+  if (values.crd !== undefined && values.sample !== template)
+    throw new UsageError('--crd and --sample exclude each other');
+  if (values.kind !== undefined && values.crd === undefined) throw new UsageError('--kind applies only with --crd');
+  const name = basename(resolve(folder));
+  if (name.length > 42 || !isDns1035Label(name)) {
+    throw new UsageError(
+      `${JSON.stringify(name)} is also the project's name: use at most 42 of a-z, 0-9 and "-", beginning with a letter`,
+    );
+  }
+  if (existsSync(folder)) throw new UsageError(`${folder} exists; choose another name, or remove it`);
+  const warn = (message: string): void => output.err(`k8sop new: ${message}\n`);
+  const election = electionOf(name, values.ha);
+  const own =
+    values.crd === undefined
+      ? undefined
+      : await sourcesFromCrd(values.crd, { name, election, kind: values.kind }, warn);
+  // The project appears completely or not at all.
+  const scratch = `${resolve(folder)}-${randomUUID()}`;
+  await mkdir(scratch, { recursive: true });
+  try {
+    await writeProject(scratch, { ...sample, name, from: values.sample, ha: values.ha });
+    if (own !== undefined) await replaceSources(scratch, own);
+    await complete?.(scratch);
+    await rename(scratch, folder);
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+  output.out(`Created ${folder}. Next:\n\n  cd ${shellWord(folder)}\n  npm install\n  npm test\n  ${sample.next}\n`);
+}
 
 interface Project extends Sample {
   readonly name: string;
@@ -114,17 +124,16 @@ async function writeProject(folder: string, project: Project): Promise<void> {
     name,
     scripts: start === 'operator' ? base.scripts : { start: start.script, test, typecheck },
     dependencies: { k8sop: await dependencyOn(root, folder) },
-    devDependencies: { ...base.devDependencies, ...testLibrariesOf(root, from) },
+    devDependencies: toolsOf(root, from),
   };
   await writeFile(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   await writeFile(join(folder, '.gitignore'), 'node_modules/\n');
 }
 
-/** A sample takes its versions from the workspace's catalog, which the manifest at `root` repeats. */
-function testLibrariesOf(root: string, sample: string): Readonly<Record<string, string>> {
-  const needed = readManifest(join(root, 'apps', sample)).devDependencies ?? {};
-  const versions = Object.entries(readManifest(root).devDependencies ?? {});
-  return Object.fromEntries(versions.filter(([library]) => needed[library] === 'catalog:'));
+/** The sample's own tools and libraries. The package `k8sop` replaces all of `@k8sop/*`. */
+function toolsOf(root: string, sample: string): Readonly<Record<string, string>> {
+  const tools = Object.entries(readManifest(join(root, 'apps', sample)).devDependencies ?? {});
+  return Object.fromEntries(tools.filter(([name]) => !name.startsWith('@k8sop/')));
 }
 
 /** Turns the template's project into one with these files. */
@@ -152,16 +161,15 @@ async function filesOf(folder: string, parts: readonly string[]): Promise<readon
 /** A sample's file as it must be outside this repository, where the one package `k8sop` replaces all others. */
 function adapted(file: string, original: string, { name, from, ha }: Project): string {
   const text = original
-    .replaceAll(/(?<=from ')(@k8sop\/operator|typebox)(?=')/g, 'k8sop')
+    .replaceAll("from '@k8sop/operator'", "from 'k8sop'")
     .replaceAll("from '@k8sop/", "from 'k8sop/")
     .replaceAll(/(ha-)?webapp-operator|sidecar-injector/g, name);
   if (file === 'README.md') {
     return text
       .replace(/\n## In this repository\n[^]*/, '')
-      .replaceAll(/^In this repository, .*\n\n/gm, '')
-      .replace(/^pnpm install.*/m, 'npm install')
-      .replaceAll(/\[([^\]]*)\]\(\.\.\/[^)]*\)/g, '$1')
-      .replaceAll(' --conditions=@k8sop/source', '');
+      .replace(/^A copy of this folder (.+\n)+\n/m, '')
+      .replace(/^npm install .*/m, 'npm install')
+      .replaceAll(/\[([^\]]*)\]\(\.\.\/[^)]*\)/g, '$1');
   }
   return from === template && basename(file) === 'operator.ts' ? withOwnName(text, name, ha) : text;
 }

@@ -18,9 +18,14 @@ interface Manifest {
 
 export function packageRoot(): string {
   const root = ancestors(import.meta.dirname).find((folder) => readManifest(folder).name === 'k8sop');
-  if (root === undefined)
-    throw new CommandError('PACKAGE_INCOMPLETE', 'the package k8sop is incomplete; install it again');
-  return root;
+  if (root !== undefined) return root;
+  const isSeparate = ancestors(import.meta.dirname).some((folder) => readManifest(folder).name === '@k8sop/cli');
+  throw new CommandError(
+    'PACKAGE_INCOMPLETE',
+    isSeparate
+      ? '@k8sop/cli has no samples; in a clone of k8sop, run "npm run new -- FOLDER", or copy apps/ha-webapp-operator for a project on the separate packages'
+      : 'the package k8sop is incomplete; install it again',
+  );
 }
 
 /**

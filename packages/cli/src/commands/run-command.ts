@@ -4,7 +4,9 @@ import { isRuntimeError, isStatusError } from '@k8sop/runtime';
 import { CommandError } from './command-error.ts';
 import { type Command, messageOf, type Output, UsageError } from './command.ts';
 
-const commands: Readonly<Record<string, () => Promise<Command>>> = {
+type Commands = Readonly<Record<string, () => Promise<Command>>>;
+
+const allCommands: Commands = {
   new: async () => (await import('./new.ts')).newCommand,
   migrate: async () => (await import('./migrate.ts')).migrateCommand,
   dev: async () => (await import('./dev/dev.ts')).devCommand,
@@ -29,13 +31,17 @@ const usage = `Usage: k8sop COMMAND [options]
 A command with [FILE] reads its settings, and the default for FILE, from k8sop.config.ts.
 k8sop COMMAND --help explains a command; k8sop --version prints the version.
 
-The package has three more commands, each with --help:
+There are three more commands, each with --help:
   k8sop-manifests   prints the manifests that a module exports; 'import' and 'types' turn YAML into TypeScript
   k8sop-apiserver   runs a Kubernetes API server for development and tests
   k8sop-raft        inspects a Raft cluster, and recovers its data
 `;
 
-export async function runCommand([name, ...args]: readonly string[], output: Output): Promise<number> {
+export async function runCommand(
+  [name, ...args]: readonly string[],
+  output: Output,
+  commands: Commands = allCommands,
+): Promise<number> {
   if (name === undefined || name === '--help' || name === '-h') {
     output.out(usage);
     return 0;
