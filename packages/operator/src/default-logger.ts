@@ -2,7 +2,7 @@
  * The default logger: JSON lines on stdout as pino writes them, by pino's own serializers. All of pino would also load worker threads
  * and their transports, which take memory.
  */
-import type { LogFields, Logger } from '@k8sop/runtime';
+import { type LogFields, type Logger, silentLogger } from '@k8sop/runtime';
 import serializers from 'pino-std-serializers';
 import { configure } from 'safe-stable-stringify';
 
@@ -28,7 +28,7 @@ function ignoreWriteError(): void {}
 /** `context`: the fields of all its lines, as a string. */
 function loggerWith(context: string, shown: readonly Level[]): Logger {
   const writer = (level: Level): Logger[Level] => {
-    if (!shown.includes(level)) return () => {};
+    if (!shown.includes(level)) return silentLogger[level]; // the runtime recognises it, and builds no fields
     return (message, fields = {}) => {
       const { stdout } = process;
       if (stdout.writableLength >= maxUnreadBytes) return;

@@ -50,6 +50,7 @@ export type {
   ReportedAction,
   ReportedChange,
   ReportedLoop,
+  ReportedRead,
 } from './controller/report/reconcile-report.ts';
 
 // For implementers

@@ -16,11 +16,19 @@ export interface Logger {
   child(fields: LogFields): Logger;
 }
 
+/** The method of a level that a logger never shows. */
+export function dropLine(): void {}
+
 /** Drops everything. */
 export const silentLogger: Logger = {
-  debug: () => {},
-  info: () => {},
-  warn: () => {},
-  error: () => {},
+  debug: dropLine,
+  info: dropLine,
+  warn: dropLine,
+  error: dropLine,
   child: () => silentLogger,
 };
+
+/** Whether `logger` has the method `debug` of `silentLogger`, so that nobody needs the fields of a debug line. */
+export function dropsDebug(logger: Logger): boolean {
+  return logger.debug === dropLine;
+}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LogFields, Logger } from './logger.ts';
+import { dropsDebug, type LogFields, type Logger, silentLogger } from './logger.ts';
 import { unfailingLogger } from './unfailing-logger.ts';
 
 /** Accepts only JSON values, and tags Errors, as pino does. */
@@ -72,4 +72,9 @@ describe('unfailingLogger', () => {
     const logger = unfailingLogger(broken);
     expect(() => logger.child({ a: 1 }).error('failed', { err: new Error('x') })).not.toThrow();
   });
+});
+
+it('shows whether its logger drops debug lines, so that their fields need not be built', () => {
+  const loggers = [silentLogger, { ...silentLogger, debug: () => {} }];
+  expect(loggers.map((logger) => dropsDebug(unfailingLogger(logger)))).toEqual([true, false]);
 });

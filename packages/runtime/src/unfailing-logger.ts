@@ -3,7 +3,7 @@
  * properties throw when read; a line that reports a failure must not become a failure of its own.
  */
 import { types } from 'node:util';
-import type { LogFields, Logger } from './logger.ts';
+import { dropLine, dropsDebug, type LogFields, type Logger } from './logger.ts';
 
 type Level = 'debug' | 'info' | 'warn' | 'error';
 
@@ -15,14 +15,12 @@ export function unfailingLogger(logger: Logger): Logger {
 }
 
 class UnfailingLogger implements Logger {
+  readonly debug: Logger['debug'];
   readonly #logger: Logger;
 
   constructor(logger: Logger) {
     this.#logger = logger;
-  }
-
-  debug(message: string, fields?: LogFields): void {
-    this.#write('debug', message, fields);
+    this.debug = dropsDebug(logger) ? dropLine : (message, fields) => this.#write('debug', message, fields);
   }
 
   info(message: string, fields?: LogFields): void {

@@ -22,8 +22,8 @@ export function reportFaults(
     return unchanged.map((path) => `reports ${path} of ${change.kind} ${change.name}, which did not change`);
   });
   const omitted = commits.filter((commit) => {
-    // The response alone shows a creation or a removal.
-    const mayBeUnknown = hasLostResponse || (commit.before !== undefined && commit.after !== undefined);
+    // The response alone shows a creation or a deletion.
+    const mayBeUnknown = hasLostResponse || verbOf(commit) === 'changes';
     const covers = (change: ReportedChange): boolean =>
       change.action === 'unknown' ? mayBeUnknown : fits(change, commit);
     return !changes.some((change) => isAbout(change, commit) && covers(change));

@@ -13,7 +13,9 @@ const ofOneReport = new Set([...ofOneReconcile, 'durationMs', 'triggers', 'outco
 interface ReconcileLine {
   readonly key: string;
   readonly outcome: string;
+  readonly failedIn?: string;
   readonly triggers: readonly string[];
+  readonly notFound?: readonly string[];
   readonly changes?: readonly string[];
 }
 
@@ -95,8 +97,19 @@ function isReport(fields: LogFields = {}): boolean {
   return 'reconcileId' in fields && 'outcome' in fields && Array.isArray(fields['triggers']);
 }
 
-function describeReconcile({ key, outcome, triggers, changes = ['no change'] }: ReconcileLine): string {
-  return `${key} ${outcome}, because ${triggers.join(' and ')}: ${changes.join('; ')}`;
+function describeReconcile({
+  key,
+  outcome,
+  failedIn,
+  triggers,
+  changes = ['no change'],
+  notFound,
+}: ReconcileLine): string {
+  const result = failedIn === undefined ? outcome : `${outcome} in ${failedIn}`;
+  // "failed, because it was created" would read as the cause of the failure.
+  const because = outcome === 'reconciled' ? ', because' : '; it ran because';
+  const reads = notFound === undefined ? [] : [`not found: ${notFound.join(', ')}`];
+  return `${key} ${result}${because} ${triggers.join(' and ')}: ${[...changes, ...reads].join('; ')}`;
 }
 
 /** The error's message, preceded by the stack frame in the author's own files that it comes from. */

@@ -214,13 +214,20 @@ export class TestObjects {
   #failure(kind: AnyKind, name: string, wait: Wait, what: string, last: KubeObject | undefined): Error {
     const { namespace } = keyOf(kind, name, wait);
     const subject = `${kind.kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
-    const { managedFields: _, ...metadata } = last?.metadata ?? {};
-    const shown = last === undefined ? 'it does not exist' : JSON.stringify({ ...last, metadata }).slice(0, shownChars);
+    const shown = last === undefined ? 'it does not exist' : JSON.stringify(shownPartOf(last)).slice(0, shownChars);
     return new RuntimeError(
       'WAIT_TIMEOUT',
       `${subject} ${what}\n  within ${limitOf(wait)} ms: ${shown}${this.#log.textWithReconciles}`,
     );
   }
+}
+
+/** Without `managedFields`, and without the values of a Secret, which an annotation such as kubectl's may repeat. */
+function shownPartOf(object: KubeObject & { readonly data?: object }): object {
+  const { managedFields: _, ...metadata } = object.metadata;
+  if (object.apiVersion !== 'v1' || object.kind !== 'Secret') return { ...object, metadata };
+  const masked = (map: object | undefined) => map && Object.fromEntries(Object.keys(map).map((key) => [key, '***']));
+  return { ...object, metadata: { ...metadata, annotations: masked(metadata.annotations) }, data: masked(object.data) };
 }
 
 function limitOf({ within, withinMs }: Wait): number {

@@ -70,7 +70,7 @@ it('the permission to delete children must be declared with .uses(), because .ow
   expect(remedy).toBe('to let the operator delete configmaps, declare it with .uses() and apply its manifests again');
 }, 30_000);
 
-it('the event of a rejected role keeps the remedy, however many permissions the server lists', async () => {
+it('the event of a rejected role keeps the first missing permissions and the remedy, however many the server lists', async () => {
   const missing = '{APIGroups:[""], Resources:["pods"], Verbs:["get"]}\n'.repeat(50);
   const operator = webApps(async () => {
     const message = `user "operator" is attempting to grant RBAC permissions not currently held:\n${missing}`;
@@ -80,7 +80,9 @@ it('the event of a rejected role keeps the remedy, however many permissions the 
   await cluster.create(paths.webapps, webApp('a'));
   const events = await cluster.until(paths.events, (events) => failures([...events.values()]).length > 0);
   expect([...events.values()]).toMatchObject([
-    { note: expect.stringMatching(/not currently held:; to let the.*'bind'/) },
+    {
+      note: expect.stringMatching(/not currently held: .*"pods".*; declare these permissions .*'escalate' .* writes$/),
+    },
   ]);
 }, 30_000);
 

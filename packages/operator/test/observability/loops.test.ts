@@ -80,6 +80,11 @@ describe('a loop', { timeout: 60_000 }, () => {
     expect(await warningsOf(patches, progress('web'))).toMatchObject([{ field: 'label run' }, {}]);
   });
 
+  it('is named for a time that stays the same in some reconciles', async () => {
+    const inSeconds = (ctx: Ctx, count: number) => ctx.apply(stamped('web', `2030-01-01T10:00:${10 + (count >> 1)}Z`));
+    expect(await warningsOf(inSeconds, progress('web'), 20)).toMatchObject(named);
+  });
+
   it('is a finding of the plan, and a single restart is not', async () => {
     const release = (stamp: (ctx: Ctx) => string | undefined) =>
       operatorOf((ctx) => ctx.apply(stamped('web', stamp(ctx))));
@@ -127,7 +132,41 @@ describe('no loop is reported for', { timeout: 60_000 }, () => {
     expect(await warningsOf(stamps, (t) => t.advance('6m'))).toEqual([]);
   });
 
+  it('a heartbeat of the child every half hour', async () => {
+    const log = new CapturedLog();
+    let count = 0;
+    const operator = operatorOf((ctx) => stamps(ctx, count++)).requeueAfter('10h');
+    await using t = await testOperator(operator.logger(log.logger()));
+    await t.apply(shop);
+    await t.until(Deployment, 'web');
+    for (let beat = 1; beat <= 11; beat++) {
+      await t.advance('30m');
+      await progress('web')(t, beat);
+      await log.logged(() => count > beat);
+    }
+    await t.idle();
+    expect(log.lines.filter(({ level }) => level === 'warn')).toEqual([]);
+  });
+
   it('reconciles between which the spec changes', async () => {
     expect(await warningsOf(stamps, progressWithEdit)).toEqual([]);
   });
 });
+
+it('warns once of a time in a status that changes 100 times in a minute, and records no event', async () => {
+  const log = new CapturedLog();
+  let count = 0;
+  const wakeUps: (() => void)[] = [];
+  const operator = operatorOf(async (ctx) => {
+    await ctx.setStatus({ note: new Date(++count * 1_000).toISOString() });
+    wakeUps.pop()?.();
+  }).source((add) => void wakeUps.push(...Array(104).fill(() => add({ namespace: 'default', name: 'shop' }))));
+  await using t = await testOperator(operator.logger(log.logger()));
+  await t.apply(shop);
+  await log.logged(() => count === 105);
+  await t.idle();
+  expect(log.lines.filter(({ level }) => level === 'warn')).toMatchObject([
+    { msg: expect.stringContaining('a time in a status'), object: 'WebApp shop', field: 'status.note' },
+  ]);
+  expect(await t.list(Event)).toEqual([]);
+}, 60_000);

@@ -1,14 +1,13 @@
 /** The report of a reconcile, as the log, the tracing channel and a test's timeout show it. */
-import { tracingChannel } from 'node:diagnostics_channel';
 import { ConfigMap, Container, Deployment, Secret } from '@k8sop/builders';
-import { Condition, type Handler, type HandlerContext, type ReconcileReport } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import { Condition, type Handler, type HandlerContext } from '@k8sop/operator';
+import { testOperator } from '@k8sop/operator/testing';
 import { seededRandom } from '@k8sop/runtime';
 import { Registry } from 'prom-client';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebApp } from '../fixtures/web-app.ts';
-import { CapturedLog, type Line } from '../running-operator.ts';
 import { webApps } from '../web-apps.ts';
+import { observed, reportsOnChannel } from './observed-operator.ts';
 
 const Event = { apiVersion: 'events.k8s.io/v1', kind: 'Event', plural: 'events', namespaced: true } as const;
 const shop = (image: string, replicas = 1) => WebApp.manifest('shop', { spec: { image, replicas } });
@@ -17,35 +16,6 @@ const deploys: Handler<typeof WebApp> = async (ctx) => {
   await ctx.apply(new Deployment(ctx.name).replicas(replicas).container(new Container('app', image)));
   await ctx.setStatus({ image });
 };
-
-interface Observed extends OperatorTest {
-  readonly log: CapturedLog;
-  /** Makes a change, and returns the lines of the reconciles that follow. */
-  linesAfter(change: Promise<unknown>): Promise<readonly Line[]>;
-}
-
-async function observed(operator: ReturnType<typeof webApps>): Promise<Observed> {
-  const log = new CapturedLog();
-  const t = await testOperator(operator.logger(log.logger()), { within: '30s' });
-  await t.idle();
-  const linesAfter = async (change: Promise<unknown>): Promise<readonly Line[]> => {
-    const { length } = log.lines;
-    await change;
-    await log.logged((line) => 'triggers' in line && log.lines.indexOf(line) >= length);
-    await t.idle();
-    return log.lines.slice(length).filter((line) => 'triggers' in line);
-  };
-  return Object.assign(t, { log, linesAfter });
-}
-
-function reportsOnChannel(): readonly ReconcileReport[] {
-  const reports: ReconcileReport[] = [];
-  const { asyncEnd } = tracingChannel('k8sop:reconcile');
-  const keep = (fields: unknown): void => void reports.push((fields as { report: ReconcileReport }).report);
-  asyncEnd.subscribe(keep);
-  onTestFinished(() => asyncEnd.unsubscribe(keep));
-  return reports;
-}
 
 /** Returns the function that ends the subscription. */
 function onWarningAbout(subject: string, listener: (message: string) => void): () => void {
@@ -142,6 +112,68 @@ describe('the log', { timeout: 60_000 }, () => {
     expect(reports[0]?.changes).toHaveLength(60);
   });
 });
+
+describe('a read that found nothing', { timeout: 60_000 }, () => {
+  it("is in a failure's line, without its selector, unless the reconcile then creates the object", async () => {
+    const operator = webApps(async (ctx) => {
+      await ctx.get(Secret, 'license', { namespace: 'shared' });
+      await ctx.list(Deployment, { labels: 'token=s3cret' });
+      await ctx.list(ConfigMap);
+      await ctx.get(ConfigMap, 'settings');
+      await ctx.apply(new ConfigMap('settings'));
+      await ctx.get(WebApp, ctx.name);
+      throw new Error('no license');
+    });
+    await using t = await observed(operator.owns(ConfigMap));
+    const [first] = await t.linesAfter(t.apply(shop('shop:1')));
+    expect(first).toMatchObject({ level: 'error', notFound: ['Secret shared/license', 'any matching Deployment'] });
+    expect(JSON.stringify(t.log.lines)).not.toContain('s3cret');
+  });
+
+  it('is listed once, among the last ten, and a test that times out shows it', async () => {
+    const reports = reportsOnChannel();
+    const operator = webApps(async (ctx) => {
+      for (let index = 0; index < 60; index++) await ctx.get(Deployment, `page-${index >> 1}`);
+    });
+    await using t = await observed(operator.owns(Deployment));
+    await t.linesAfter(t.apply(shop('shop:1')));
+    expect(reports[0]?.notFound?.map(({ name }) => name)).toEqual(
+      Array.from({ length: 10 }, (_, at) => `page-${20 + at}`),
+    );
+    await expect(t.untilGone(WebApp, 'shop', { within: '10ms' })).rejects.toThrow('not found: Deployment page-20, ');
+  });
+});
+
+describe('the words of a report', { timeout: 60_000 }, () => {
+  it('name the selector as a possible cause, unless the object is terminating', async () => {
+    await using t = await observed(webApps(deploys).selector('tier=web').withFinalizer());
+    const inTier = (tier: string) => t.apply({ ...shop('shop:1'), metadata: { name: 'shop', labels: { tier } } });
+    const causeOf = async (change: Promise<unknown>) => (await t.linesAfter(change))[0]?.['triggers'];
+    expect(await causeOf(inTier('web'))).toEqual(['it was created or selected']);
+    expect(await causeOf(inTier('batch'))).toEqual(['it was deleted or deselected']);
+    await causeOf(inTier('web'));
+    expect(await causeOf(t.delete(WebApp, 'shop'))).toEqual(['it was deleted']);
+  });
+
+  it('say that onDelete failed', async () => {
+    await using t = await observed(webApps(deploys).onDelete(() => Promise.reject(new Error('not empty'))));
+    await t.linesAfter(t.apply(shop('shop:1')));
+    const [first] = await t.linesAfter(t.delete(WebApp, 'shop'));
+    expect(first).toMatchObject({ msg: 'reconcile failed', failedIn: 'onDelete' });
+    await expect(t.untilGone(WebApp, 'shop', { within: '10ms' })).rejects.toThrow(
+      'default/shop failed in onDelete; it ran because it was deleted',
+    );
+  });
+});
+
+it('prints the keys of a Secret when a test times out, and none of its values', async () => {
+  await using t = await observed(webApps(deploys));
+  const applied = ['kubectl.kubernetes.io/last-applied-configuration', '{"stringData":{"password":"s3cret"}}'] as const;
+  await t.apply(new Secret('login').stringData('password', 's3cret').annotation(...applied));
+  const message = await t.untilGone(Secret, 'login', { within: '200ms' }).catch(String);
+  expect(message).toContain('"data":{"password":"***"}');
+  expect(message).not.toContain('s3cret');
+}, 60_000);
 
 it('publishes the report on the channel k8sop:reconcile, with the paths of the fields', async () => {
   const reports = reportsOnChannel();

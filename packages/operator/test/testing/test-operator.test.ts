@@ -132,7 +132,7 @@ describe('testOperator', () => {
     await using refused = await testOperator(sharing, { within, rights: 'manifests' });
     await refused.apply(note('hello'));
     const missed = refused.until(RoleBinding, 'first', undefined, { within: '1s' });
-    await expect(missed).rejects.toThrow(/to let the operator grant permissions that it lacks, declare 'bind'/);
+    await expect(missed).rejects.toThrow(/declare these permissions with .* declare 'bind'/);
     const declared = sharing.uses(ClusterRole, ['bind'], { names: ['view'] });
     await using t = await testOperator(declared, { within, rights: 'manifests' });
     await t.apply(note('hello'));

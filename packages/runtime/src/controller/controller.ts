@@ -133,11 +133,12 @@ export class Controller {
     });
     this.#orphans = new OrphanDeletions(ports, spec);
     const advice = new Advice(logger);
+    const client = observeWrites(ports.client, ports.informers);
     const environment = {
       ...parts,
-      client: observeWrites(ports.client, ports.informers),
+      client,
       advice,
-      reader: new ObjectReader({ ...parts, advice, own: () => this.#sources.informers }),
+      reader: new ObjectReader({ ...parts, client, advice, own: () => this.#sources.informers }),
       recorder: this.#recorder,
       replacement: new ChildReplacement(ports),
       sharedApplies: new BoundedMap<string>(10_000),

@@ -46,7 +46,7 @@ export function declareManagerMetrics(
   });
   metrics.collectedGauge({
     name: 'k8sop_objects',
-    help: 'Reconciled objects by the status of Ready and Degraded: True, False, Unknown or None (no such condition). Only the leader has it.',
+    help: 'Reconciled objects by the status of Ready and Degraded: True, False, Unknown or None (no such condition, or a finished pod). Only the leader has it.',
     labels: ['controller', 'condition', 'status'],
     collect: (set) => {
       for (const { name, counts } of source.objects()) {

@@ -315,6 +315,16 @@ export class WorkQueue {
     this.#waiters.clear();
   }
 
+  /** How many keys are due, and for how many milliseconds the earliest has been. */
+  waiting(): { readonly count: number; readonly longestMs: number } {
+    const nowMs = this.#clock.nowMs();
+    const waitsMs = [...this.#entries.values()]
+      .filter((entry) => this.#ready.has(entry) || this.#delayed.has(entry))
+      .map((entry) => nowMs - this.#dueAtMs(entry))
+      .filter((waitedMs) => waitedMs >= 0);
+    return { count: waitsMs.length, longestMs: waitsMs.reduce((a, b) => Math.max(a, b), 0) };
+  }
+
   stats(): QueueStats {
     this.#promoteDue();
     const nowMs = this.#clock.nowMs();

@@ -230,7 +230,11 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const key = this.#children.keyOf(kind, name, options.namespace);
     if (options.watch === true) await this.#watch(kind, key);
     const { reader } = this.#environment;
-    return reader.get(kind as ResourceKind<Stored<T>>, key, { ...options, signal: this.signal });
+    const object = await reader.get(kind as ResourceKind<Stored<T>>, key, { ...options, signal: this.signal });
+    const read = { kind, ...key, isWatched: options.watch === true };
+    if (object === undefined) this.#active.emptyReads.add(read);
+    else this.#active.emptyReads.delete(read);
+    return object;
   }
 
   async #watch(kind: ResourceKind, key: ObjectKey): Promise<void> {
@@ -245,12 +249,14 @@ export class ReconcileContext implements HandlerContext<AnyKind> {
     const own = options.allNamespaces === true ? undefined : this.#object.metadata.namespace;
     const namespace = kind.namespaced ? (options.namespace ?? own) : undefined;
     const ownerUid = options.owned === true ? (this.#object.metadata.uid ?? '') : undefined;
-    return this.#environment.reader.list(kind as ResourceKind<Stored<T>>, {
+    const objects = await this.#environment.reader.list(kind as ResourceKind<Stored<T>>, {
       ...options,
       namespace,
       ownerUid,
       signal: this.signal,
     });
+    if (objects.length === 0) this.#active.emptyReads.add({ kind, namespace });
+    return objects;
   }
 
   /** `async` creates a new promise: if nobody awaits it, its rejection is unhandled and so is logged. */
@@ -349,6 +355,7 @@ export async function callHandler(
     action = await handler(context);
     context.end();
   } catch (error) {
+    facts.active.hasOnDeleteThrown = handler === environment.spec.onDelete;
     await context.settleChildren(error).catch(() => undefined); // the handler's error is the one to report
     throw error;
   }
@@ -369,7 +376,7 @@ export function writeOptions(
     fieldManager,
     signal: active.signal,
     fence: leadership,
-    onUndone: (undone) => active.noteRestored(undone),
+    onUndone: (undone) => active.noteUndone(undone),
     onRecreated: (child) => active.noteRecreated(child),
   };
 }

@@ -11,7 +11,15 @@ export interface ReconcileFacts {
   /** The reconcile in progress: its abort signal, and whether it has ended. */
   readonly active: Pick<
     ActiveReconcile,
-    'signal' | 'settled' | 'handlesObject' | 'endWithObject' | 'outliveObject' | 'noteRestored' | 'noteRecreated'
+    | 'signal'
+    | 'emptyReads'
+    | 'hasOnDeleteThrown'
+    | 'settled'
+    | 'handlesObject'
+    | 'endWithObject'
+    | 'outliveObject'
+    | 'noteUndone'
+    | 'noteRecreated'
   >;
   readonly leadership: Leadership;
   readonly reconcileId: string;

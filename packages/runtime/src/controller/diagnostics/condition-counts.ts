@@ -1,9 +1,10 @@
 /** The state of a controller's objects, as the gauge `k8sop_objects` shows it. */
 import { conditionsOf } from '../../object/conditions.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
+import { valueAt } from '../../object/json-pointer.ts';
+import { asJson, type KubeObject } from '../../object/kube-object.ts';
 
 const conditions = ['Ready', 'Degraded'] as const;
-/** `None`: the object lacks the condition. */
+/** `None`: the object lacks the condition, or is a pod that has finished. */
 const statuses = ['True', 'False', 'Unknown', 'None'] as const;
 
 export interface ConditionCount {
@@ -23,6 +24,13 @@ export function conditionCounts(objects: readonly KubeObject[]): readonly Condit
 /** A schema may allow any status, and a label must not. */
 function statusOf(object: KubeObject, type: string): ConditionCount['status'] {
   const found = conditionsOf(object).find((condition) => condition.type === type);
-  if (found === undefined) return 'None';
+  if (found === undefined || isFinishedPod(object)) return 'None';
   return found.status === 'True' || found.status === 'False' ? found.status : 'Unknown';
+}
+
+/** Such a pod has `Ready=False` until it is deleted. */
+function isFinishedPod(object: KubeObject): boolean {
+  if (object.apiVersion !== 'v1' || object.kind !== 'Pod') return false;
+  const phase = valueAt(asJson(object), ['status', 'phase']);
+  return phase === 'Succeeded' || phase === 'Failed';
 }

@@ -17,9 +17,9 @@ export function reportConflicts(
 ): void {
   const fields = conflicts.map(({ field, manager }) => `${field} (${manager || 'another manager'})`).join(', ');
   const key = keyTextOf(desired);
-  // Also a fight in which our values keep changing, such as the timestamps of conditions.
+  // Also a loop in which our values keep changing, such as the timestamps of conditions.
   if (action === 'taken')
-    active.noteRestored({
+    active.noteUndone({
       kind: desired.kind,
       object: key,
       manager: conflicts[0]?.manager || 'unknown',

@@ -34,7 +34,7 @@ export function hintFor(error: Error, spec: Declarations): string | undefined {
 
 function rbacRemedy(message: string, spec: Declarations): string | undefined {
   if (message.includes('attempting to grant RBAC permissions not currently held')) {
-    return "to let the operator grant permissions that it lacks, declare 'bind' for the role that it binds, or 'escalate' for the role that it writes, with .uses() and apply its manifests again";
+    return "declare these permissions with .uses() and apply the operator's manifests again; only if it must not hold them, declare 'bind' for the role that it binds, or 'escalate' for the role that it writes";
   }
   const [, verb = '', resource, group = ''] =
     / cannot (\w+) resource "([^"]+)"(?: in API group "([^"]*)")?/.exec(message) ?? [];

@@ -5,17 +5,19 @@ import { isRuntimeError } from '../../errors.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import { parseKey } from '../../object/object-key.ts';
+import { fitText } from '../../object/truncate.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
-import type { EventRecorder } from '../events/event-recorder.ts';
+import { type EventRecorder, maxNoteBytes } from '../events/event-recorder.ts';
 import { type Failure, isPanic } from '../loop/reconcile-outcome.ts';
 import type { Sources } from '../sources/sources.ts';
 import type { ControllerMetrics } from './controller-metrics.ts';
 import { fingerprintOf, messageWithCauses } from './failure-message.ts';
 import { LoggedDenials } from './logged-denials.ts';
 import { hintFor } from './failure-hints.ts';
-import { hasChangedObjects, logFieldsOf, type ReconcileReport } from '../report/reconcile-report.ts';
+import { hasChangedObjects, logFieldsOf, notFoundFieldsOf, type ReconcileReport } from '../report/reconcile-report.ts';
 
+const minMessageBytes = 256;
 const terminatingRemedy =
   'onDelete created an object, which a terminating namespace rejects; let onDelete return without it in that case';
 
@@ -76,11 +78,11 @@ export class FailureReport {
     const isTransient = attempt === 1 && !isRuntimeError(error, 'RECONCILE_TIMEOUT');
     const isPersistent = type === 'terminal' || type === 'invalid' || (type === 'failed' && !isTransient);
     if (!isPersistent || this.#isOutage(error)) return undefined;
-    const message = messageWithCauses(error);
+    const message = messageWithCauses(error).replaceAll(/\s*\n\s*/g, ' ');
     const remedy = hintFor(error, this.#ports.spec);
-    // Permissions that the API server lists on further lines would push the remedy out of an event.
-    const line = remedy === undefined ? message : `${message.split('\n', 1)[0]}; ${remedy}`;
-    return line.replaceAll(/\s*\n\s*/g, ' ');
+    if (remedy === undefined) return message;
+    // The API server may list so many permissions that they would push the remedy out of an event.
+    return `${fitText(message, Math.max(minMessageBytes, maxNoteBytes - Buffer.byteLength(`; ${remedy}`)))}; ${remedy}`;
   }
 
   /** A reconcile of `key` has succeeded. */
@@ -95,6 +97,7 @@ export class FailureReport {
     const remedy = isTerminating && isDeleted ? terminatingRemedy : hintFor(error, spec);
     const fields = {
       ...logFieldsOf(report),
+      ...notFoundFieldsOf(report),
       attempt: item.attempt,
       ...(retryInMs === undefined || type === 'interrupted' ? {} : { retryInMs: Math.round(retryInMs) }),
       ...(remedy === undefined ? {} : { remedy }),

@@ -77,7 +77,7 @@ export interface RecordOptions {
 }
 
 /** Limits the API server sets. */
-const maxNoteBytes = 1024;
+export const maxNoteBytes = 1024;
 const maxReasonLength = 128;
 const maxControllerLength = 63;
 

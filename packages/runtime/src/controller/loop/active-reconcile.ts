@@ -7,6 +7,7 @@ import type { Clock, Timer } from '../../clock.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import type { Undone } from '../../write/object-writer.ts';
+import { EmptyReads } from '../report/empty-reads.ts';
 import { WriteLog } from '../report/write-log.ts';
 
 /** A reconcile that has not settled this long after its signal aborted is stuck. */
@@ -16,8 +17,10 @@ export class ActiveReconcile {
   readonly key: string;
   readonly id: string = randomUUID();
   readonly writes: WriteLog = new WriteLog();
+  readonly emptyReads: EmptyReads = new EmptyReads();
   /** Whether the author's handler is running for an existing object; `onDelete` continues after the object is gone. */
   handlesObject = false;
+  hasOnDeleteThrown = false;
   readonly #startedMs: number;
   readonly #clock: Clock;
   readonly #abort: AbortController = new AbortController();
@@ -26,7 +29,7 @@ export class ActiveReconcile {
   #stuckTimer: Timer | undefined;
   #settled = false;
   #outlives = false;
-  readonly #restored: Undone[] = [];
+  readonly #undone: Undone[] = [];
   readonly #recreated: KubeObject[] = [];
 
   constructor(options: {
@@ -82,13 +85,13 @@ export class ActiveReconcile {
     this.#outlives = true;
   }
 
-  /** The objects on which the reconcile has reverted the change of another client. */
-  get restored(): readonly Undone[] {
-    return this.#restored;
+  /** The objects that the reconcile has written again, because another client had undone its write. */
+  get undone(): readonly Undone[] {
+    return this.#undone;
   }
 
-  noteRestored(restored: Undone): void {
-    this.#restored.push(restored);
+  noteUndone(undone: Undone): void {
+    this.#undone.push(undone);
   }
 
   /** The objects that the reconcile created after it, or an earlier reconcile of its key, had deleted them. */

@@ -1,8 +1,7 @@
 /** The tracing channel `k8sop:reconcile`. Its subscribers get the result or error of the reconcile, and its report. */
 import { tracingChannel } from 'node:diagnostics_channel';
 import type { ReconcileScope } from '../context/reconcile-scope.ts';
-import type { ReconcileReport } from '../report/reconcile-report.ts';
-import type { ReconcileOutcome } from './reconcile-outcome.ts';
+import type { Ending, ReconcileReporter } from '../report/reconcile-reporter.ts';
 import type { Reconciler } from './reconciler.ts';
 
 /** What the reconciler returned or threw. */
@@ -10,8 +9,7 @@ export type Settled = { readonly result: Awaited<ReturnType<Reconciler['reconcil
 
 export interface EndedReconcile {
   readonly settled: Settled;
-  readonly outcome: ReconcileOutcome;
-  readonly report: ReconcileReport;
+  readonly ending: Ending;
 }
 
 const channel = tracingChannel('k8sop:reconcile');
@@ -21,17 +19,18 @@ export function traceReconcile(
   scope: ReconcileScope,
   attempt: number,
   reconcile: () => Promise<EndedReconcile>,
+  reporter: Pick<ReconcileReporter, 'reportOf'>,
 ): Promise<EndedReconcile> {
   if (!channel.hasSubscribers) return reconcile();
   const fields = { ...scope, attempt };
-  let ending: Promise<EndedReconcile>;
+  let running: Promise<EndedReconcile>;
   const traced = async (): Promise<unknown> => {
-    ending = reconcile();
-    const { settled, report } = await ending;
-    Object.assign(fields, { report });
+    running = reconcile();
+    const { settled, ending } = await running;
+    Object.assign(fields, { report: reporter.reportOf(ending) });
     if ('error' in settled) throw settled.error;
     return settled.result;
   };
-  const ended = (): Promise<EndedReconcile> => ending;
+  const ended = (): Promise<EndedReconcile> => running;
   return channel.tracePromise(traced, fields).then(ended, ended);
 }

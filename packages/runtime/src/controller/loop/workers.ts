@@ -22,6 +22,7 @@ import {
 import { jitter, type Random } from '../../random.ts';
 import { TurnBudget } from '../../turn-budget.ts';
 import { ActiveReconcile } from './active-reconcile.ts';
+import { BusyWorkers } from './busy-workers.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { FailureReport } from '../diagnostics/failure-report.ts';
@@ -62,6 +63,7 @@ const pausedRetryMs = 200;
 export class Workers {
   readonly #options: WorkersOptions;
   readonly #turn: TurnBudget;
+  readonly #busy: BusyWorkers;
   /** A list, because the table of a `Set` keeps deleted entries, and so the memory of ended reconciles, until it is rebuilt. */
   readonly #active: ActiveReconcile[] = [];
   readonly #stuck: Set<string> = new Set();
@@ -70,6 +72,8 @@ export class Workers {
   constructor(options: WorkersOptions) {
     this.#options = options;
     this.#turn = new TurnBudget(options.clock, turnBudgetMs);
+    const running = (): readonly ActiveReconcile[] => this.#active.filter(({ key }) => !this.#stuck.has(key));
+    this.#busy = new BusyWorkers({ ...options, concurrency: options.spec.concurrency, running });
   }
 
   /** Keys whose reconcile ignores its abort signal. */
@@ -144,8 +148,8 @@ export class Workers {
       onStuck();
     });
     const ended = await this.#reconcile(item, reconcile, leadership);
-    const { report } = ended;
-    let { outcome } = ended;
+    const { ending } = ended;
+    let { outcome } = ending;
     reconcile.settle();
     if (stuckReport !== undefined) await stuckReport;
     if (degraded !== undefined) outcome = await degraded.update(item, outcome, leadership);
@@ -192,10 +196,10 @@ export class Workers {
     const retryInMs = queue.done(item.key, next);
 
     if ('error' in outcome) {
-      failures.report({ item, report, leadership, retryInMs }, outcome);
+      failures.report({ item, report: reporter.reportOf(ending), leadership, retryInMs }, outcome);
     } else {
       failures.forget(item.key);
-      reporter.log(report);
+      reporter.log(ending);
     }
     loops.warn(reconcile, leadership);
     this.#noteIdle();
@@ -214,6 +218,7 @@ export class Workers {
       },
     });
     this.#active.push(reconcile);
+    if (this.#active.length >= spec.concurrency) this.#busy.watch();
     metrics.activeWorkers(this.#active.length);
     return reconcile;
   }
@@ -225,16 +230,16 @@ export class Workers {
     const reconcileId = active.id;
     const scope = { controller: spec.name, key, reconcileId };
     const beginning = reporter.begin(item, active);
-    const end = (settled: Settled): EndedReconcile => {
-      const outcome = outcomeOf(settled, active);
-      return { settled, outcome, report: reporter.end(beginning, outcome) };
-    };
+    const end = (settled: Settled): EndedReconcile => ({
+      settled,
+      ending: reporter.end(beginning, outcomeOf(settled, active)),
+    });
     const reconcile = (): Promise<EndedReconcile> =>
       reconciler.reconcile(key, { attempt, triggers, active, leadership, reconcileId }).then(
         (result) => end({ result }),
         (error: unknown) => end({ error }),
       );
-    return runInScope(scope, () => traceReconcile(scope, attempt, reconcile), active.writes);
+    return runInScope(scope, () => traceReconcile(scope, attempt, reconcile, reporter), active.writes);
   }
 
   #end(reconcile: ActiveReconcile, outcome: ReconcileOutcome): void {
@@ -247,6 +252,7 @@ export class Workers {
 
   #noteIdle(): void {
     if (this.#active.length > this.#stuck.size) return;
+    this.#busy.stop();
     for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 

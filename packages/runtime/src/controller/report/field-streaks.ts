@@ -1,74 +1,146 @@
 /**
- * Notices that the reconciles of one object keep triggering themselves: ten in a row, each triggered by a child, change the same field of
- * that child. Numbers are exempt, because a partition may count down.
+ * Counts the reconciles of one object that keep changing one field. Pure. A loop through a child stops a deploy, so a reconcile does not
+ * count where the change may have a cause outside the loop.
  */
 import { type FieldChange, fieldName } from '../../object/field-changes.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import { fitPhrase, type ReportedLoop, titleOf } from './reconcile-report.ts';
 import type { WrittenObject } from './write-log.ts';
 
-const loopReconciles = 10;
+const childRounds = 10;
+const childExpiryMs = 300_000;
+const statusRounds = 100;
+const statusWindowMs = 60_000;
 /** Bounds the memory per object. */
 const maxStreaks = 64;
+/** A number this close to the present is taken for a Unix time. */
+const yearMs = 31_536_000_000;
 
-/** A field that each of the last reconciles has changed. */
+/** A field that reconciles keep changing. */
 export interface Streak {
-  /** The title of the child. */
-  readonly child: string;
+  /** The title of the written object. */
+  readonly subject: string;
   readonly path: string;
-  /** How many of those reconciles the child has triggered. */
+  /** How many of those reconciles have counted. */
   readonly count: number;
+  readonly expiresAtMs: number;
+  /** Whether the field holds a time, or only its order changed. Such a field may stay the same in a round of its loop. */
+  readonly isVolatile: boolean;
 }
 
-interface Reconcile {
+export interface Reconcile {
   readonly key: string;
   readonly triggers: readonly Trigger[];
   readonly written: readonly WrittenObject[];
+  readonly nowMs: number;
+  readonly wallMs: number;
+}
+
+interface ChangedField extends FieldChange {
+  readonly subject: string;
 }
 
 /**
- * The streaks after a reconcile. A streak ends when its field stays the same. It grows only if nothing but the changed children has
- * triggered the reconcile: a value that mirrors another object, or the time of a requeue, has a cause outside the loop.
+ * The streaks of children's fields after a reconcile. Numbers are exempt, because a partition may count down. Any other streak that is
+ * not volatile ends when its field stays the same: the steps of an upgrade and mirrored values pause, and a random value does not.
  */
-export function nextStreaks(streaks: readonly Streak[], { key, triggers, written }: Reconcile): readonly Streak[] {
-  if (written.length === 0 || (streaks.length === 0 && !triggers.every(isOfOtherObject))) return [];
-  const byChild = Map.groupBy(written, (object) => titleOf(object, key));
-  const triggering = triggers.map((trigger) => (isOfOtherObject(trigger) ? titleOf(trigger, key) : ''));
-  const isSelfTriggered = triggering.every((child) => byChild.has(child));
-  const counted = new Set(isSelfTriggered ? triggering : []);
-  const children = new Set([...streaks.map(({ child }) => child), ...counted]);
-  return [...children]
-    .flatMap((child) => {
-      const own = streaks.filter((streak) => streak.child === child);
-      return streaksOfChild(child, own, byChild.get(child) ?? [], Number(counted.has(child)));
-    })
-    .filter(({ count }) => count > 0)
-    .sort((a, b) => b.count - a.count)
-    .slice(0, maxStreaks);
+export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcile): readonly Streak[] {
+  const { key, written, nowMs, wallMs } = reconcile;
+  const counted = countedChildren(reconcile);
+  if (streaks.length === 0 && counted.length === 0) return streaks;
+  const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
+  const changed = changedFields(reconcile).filter((field) => !isNumber(field));
+  // An apply that races with the child's own controller has an unknown effect.
+  const unknown = written.filter(({ action }) => action === 'unknown').map((object) => titleOf(object, key));
+  const lasts = (streak: Streak): boolean =>
+    streak.isVolatile || unknown.includes(streak.subject) || changed.some((field) => isSameField(field, streak));
+  const grown = changed
+    .filter(({ subject }) => counted.includes(subject))
+    .map((field) => ({
+      ...grow(live, field),
+      expiresAtMs: nowMs + childExpiryMs,
+      isVolatile: changesTime(field, wallMs) || changesOnlyOrder(field),
+    }));
+  return longestFirst(grown, live.filter(lasts));
 }
 
-function streaksOfChild(
-  child: string,
-  streaks: readonly Streak[],
-  writes: readonly WrittenObject[],
-  increment: number,
-): readonly Streak[] {
-  const paths = writes.flatMap(({ fields }) => fields.filter((field) => !isNumber(field)).map(({ path }) => path));
-  // A patch that races with the child's own controller has an unknown effect.
-  if (paths.length === 0 && writes.some(({ action }) => action === 'unknown')) return streaks;
-  const counts = new Map(streaks.map(({ path, count }) => [path, count]));
-  return paths.map((path) => ({ child, path, count: (counts.get(path) ?? 0) + increment }));
+/** The streaks of times in a status after a reconcile. Each lasts for one minute from its first change. */
+export function nextStatusStreaks(streaks: readonly Streak[], reconcile: Reconcile): readonly Streak[] {
+  const { triggers, nowMs, wallMs } = reconcile;
+  if (triggers.some(isTimer)) return streaks;
+  const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
+  const grown = changedFields(reconcile)
+    .filter((field) => field.path.startsWith('status.') && changesTime(field, wallMs))
+    .map((field) => ({ expiresAtMs: nowMs + statusWindowMs, ...grow(live, field), isVolatile: true }));
+  return longestFirst(grown, live);
 }
 
-export function loopOf([longest]: readonly Streak[]): ReportedLoop | undefined {
-  if (longest === undefined || longest.count < loopReconciles) return undefined;
-  return { child: longest.child, field: fitPhrase(fieldName(longest.path)) };
+export function childLoopOf([longest]: readonly Streak[]): ReportedLoop | undefined {
+  if (longest === undefined || longest.count < childRounds) return undefined;
+  return { child: longest.subject, field: fitPhrase(fieldName(longest.path)) };
+}
+
+export function statusLoopOf([longest]: readonly Streak[]): { object: string; field: string } | undefined {
+  if (longest === undefined || longest.count < statusRounds) return undefined;
+  return { object: longest.subject, field: fitPhrase(fieldName(longest.path)) };
+}
+
+/**
+ * The titles of the children that have triggered the reconcile, and that it has written. None counts if a timer is among the triggers, or a
+ * child that it has not written: the value may change once per requeue, or mirror that child.
+ */
+function countedChildren({ key, triggers, written }: Reconcile): readonly string[] {
+  if (!triggers.some(isOfOtherObject) || triggers.some(isTimer)) return [];
+  const titles = new Set(written.map((object) => titleOf(object, key)));
+  const isWritten = (trigger: Trigger): boolean => titles.has(titleOf(trigger, key));
+  if (triggers.some((trigger) => trigger.reason === 'owned' && !isWritten(trigger))) return [];
+  return triggers.filter((trigger) => isOfOtherObject(trigger) && isWritten(trigger)).map((one) => titleOf(one, key));
+}
+
+function changedFields({ key, written }: Reconcile): readonly ChangedField[] {
+  return written.flatMap((object) => object.fields.map((field) => ({ ...field, subject: titleOf(object, key) })));
+}
+
+/** The streak of `field`, one longer. It holds no value. */
+function grow(streaks: readonly Streak[], field: ChangedField): Pick<Streak, 'subject' | 'path' | 'count'> {
+  const streak = streaks.find((one) => isSameField(one, field));
+  return { ...streak, subject: field.subject, path: field.path, count: (streak?.count ?? 0) + 1 };
+}
+
+function longestFirst(grown: readonly Streak[], earlier: readonly Streak[]): readonly Streak[] {
+  const others = earlier.filter((streak) => !grown.some((one) => isSameField(one, streak)));
+  return [...grown, ...others].sort((a, b) => b.count - a.count).slice(0, maxStreaks);
+}
+
+function isSameField(a: Pick<Streak, 'subject' | 'path'>, b: Pick<Streak, 'subject' | 'path'>): boolean {
+  return a.subject === b.subject && a.path === b.path;
 }
 
 function isOfOtherObject({ reason, kind }: Trigger): boolean {
   return kind !== undefined && (reason === 'owned' || reason === 'watched');
 }
 
+function isTimer({ reason }: Trigger): boolean {
+  return reason === 'requeue' || reason === 'retry' || reason === 'resync';
+}
+
 function isNumber({ before, after }: FieldChange): boolean {
   return typeof before === 'number' || typeof after === 'number';
+}
+
+function changesTime({ before, after }: FieldChange, wallMs: number): boolean {
+  const [earlier, later] = [timesIn(before, wallMs), timesIn(after, wallMs)];
+  return earlier !== '' && later !== '' && earlier !== later;
+}
+
+/** The times of day in a value, such as `10:15:00.123`, and its Unix times in seconds or milliseconds. */
+function timesIn(value: unknown, wallMs: number): string {
+  const candidates = JSON.stringify(value)?.match(/\d\d:\d\d:\d\d(?:\.\d+)?|\b\d{10}(?:\d{3})?\b/g) ?? [];
+  const isRecent = (digits: string): boolean => Math.abs(Number(digits.padEnd(13, '0')) - wallMs) < yearMs;
+  return candidates.filter((one) => one.includes(':') || isRecent(one)).join();
+}
+
+function changesOnlyOrder({ before, after }: FieldChange): boolean {
+  const sorted = (list: readonly unknown[]): string => JSON.stringify(list.map((item) => JSON.stringify(item)).sort());
+  return Array.isArray(before) && Array.isArray(after) && sorted(before) === sorted(after);
 }

@@ -1,14 +1,16 @@
 /**
  * A loop is a series of reconciles of one object, each of which causes the next. These are all the loops that k8sop notices:
  *
- * | In each reconcile                                 | From round          | Delay                            | Warning                                   | Counted in              |
- * | ------------------------------------------------- | ------------------- | -------------------------------- | ----------------------------------------- | ----------------------- |
- * | a write is repeated that another client undid     | 2                   | doubles, up to `.errorRequeue()` | `another client undoes …`                 | `queue/event-delay.ts`  |
- * | the same, undone by another object's reconcile    | 2                   | the same                         | the same                                  | `shared-children.ts`    |
- * | a child is created that the handler has deleted   | 2                   | doubles, up to 2 s               | `the handler has repeatedly deleted …`    | `queue/event-delay.ts`  |
- * | a field changes in the child that triggered it    | 10                  | none                             | `reconciles are in a loop …`, and an event | `field-streaks.ts`      |
- * | only in a plan: anything, while time stands still | 20                  | 1 s, or the plan stops it        | the finding `loops`                       | `reconcile-monitor.ts`  |
+ * | In each reconcile                                 | From round      | Delay                            | Message                                | Counted by                              |
+ * | ------------------------------------------------- | --------------- | -------------------------------- | -------------------------------------- | --------------------------------------- |
+ * | another client has undone a write                 | 2               | doubles, up to `.errorRequeue()` | `another client undoes …`              | `event-delay.ts`                        |
+ * | the reconcile of another object has undone it     | 2               | the same                         | the same                               | `shared-children.ts`, `event-delay.ts`  |
+ * | a child is created that the handler has deleted   | 2               | doubles, up to 2 s               | `the handler has repeatedly deleted …` | `event-delay.ts`                        |
+ * | a field changes in the child that triggered it    | 10              | none                             | `reconciles are in a loop: …`, event   | `field-streaks.ts`                      |
+ * | a time changes in a status, without a timer       | 100 in a minute | none                             | `a time in a status …`                 | `field-streaks.ts`                      |
+ * | only in a plan: anything, while time stands still | 20              | 1 s, or the plan stops it        | the finding `loops`                    | the operator's `reconcile-monitor.ts`   |
  */
+import type { Clock } from '../../clock.ts';
 import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -21,13 +23,14 @@ import type { ControllerSpec } from '../controller-spec.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { ActiveReconcile } from '../loop/active-reconcile.ts';
 import type { Sources } from '../sources/sources.ts';
-import { loopOf, nextStreaks, type Streak } from './field-streaks.ts';
+import { childLoopOf, nextChildStreaks, nextStatusStreaks, type Streak, statusLoopOf } from './field-streaks.ts';
 import { describeLoop, type ReportedLoop } from './reconcile-report.ts';
 import type { WrittenObject } from './write-log.ts';
 
 export interface LoopDetectorPorts {
   readonly spec: ControllerSpec;
   readonly queue: Pick<WorkQueue, 'looped'>;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly recorder: EventRecorder;
   readonly sources: Pick<Sources, 'get'>;
@@ -35,8 +38,10 @@ export interface LoopDetectorPorts {
 
 /** The reconciles of one object since its spec last changed. */
 interface History {
-  streaks: readonly Streak[];
-  isReported: boolean;
+  ofChildren: readonly Streak[];
+  ofStatus: readonly Streak[];
+  isChildNamed: boolean;
+  isStatusNamed: boolean;
 }
 
 const sameNameRemedy =
@@ -44,7 +49,9 @@ const sameNameRemedy =
 const recreationRemedy =
   'if the child keeps failing, look at its events; otherwise the handler may call ctx.prune before its last ctx.apply, or delete a child that it applies';
 const fieldRemedy =
-  'apply the same value for the same spec; create a time or a random value once, and store it in the status or in a Secret';
+  'apply the same value for the same spec; create a time or a random value once, and store it in the status or in a Secret; sort a list whose order is unstable';
+const statusRemedy =
+  'each write of the status triggers the controllers that own or watch the object; write the time only when something else has changed';
 
 export class LoopDetector {
   readonly #ports: LoopDetectorPorts;
@@ -61,35 +68,48 @@ export class LoopDetector {
     if (history === undefined && all.length === 0) return;
     // A write that another client has undone gets its own warning.
     const written = all.filter(
-      (one) => !active.restored.some(({ kind, object }) => kind === one.kind && object === formatKey(one)),
+      (one) => !active.undone.some(({ kind, object }) => kind === one.kind && object === formatKey(one)),
     );
-    const streaks = nextStreaks(history?.streaks ?? [], { key, triggers, written });
-    if (history !== undefined) history.streaks = streaks;
-    else if (streaks.length > 0 && this.#ports.sources.get(parseKey(key)) !== undefined)
-      this.#histories.set(key, { streaks, isReported: false });
+    const { clock, sources } = this.#ports;
+    const reconcile = { key, triggers, written, nowMs: clock.nowMs(), wallMs: clock.wallMs() };
+    const ofChildren = nextChildStreaks(history?.ofChildren ?? [], reconcile);
+    const ofStatus = nextStatusStreaks(history?.ofStatus ?? [], reconcile);
+    if (history !== undefined) Object.assign(history, { ofChildren, ofStatus });
+    else if (ofChildren.length + ofStatus.length > 0 && sources.get(parseKey(key)) !== undefined)
+      this.#histories.set(key, { ofChildren, ofStatus, isChildNamed: false, isStatusNamed: false });
   }
 
   /** The field of a child that keeps the reconciles of `key` in a loop. */
   loopOf(key: string): ReportedLoop | undefined {
     const history = this.#histories.get(key);
-    return history && loopOf(history.streaks);
+    return history && childLoopOf(history.ofChildren);
   }
 
   /** Before the key returns to the queue: delays the next reconcile of a loop that has a delay, and logs that. */
-  delay(item: QueueItem, { restored, recreated }: ActiveReconcile): void {
-    if (restored.length > 0) this.#delayUndone(item, restored);
+  delay(item: QueueItem, { undone, recreated }: ActiveReconcile): void {
+    if (undone.length > 0) this.#delayUndone(item, undone);
     else if (recreated.length > 0) this.#delayRecreated(item, recreated);
   }
 
   /** Names the field of a loop that has no delay, once per object and spec. */
-  warn({ key, id: reconcileId }: ActiveReconcile, leadership: Leadership): void {
-    const history = this.#histories.get(key);
-    if (history === undefined || history.isReported) return;
+  warn(active: ActiveReconcile, leadership: Leadership): void {
+    const history = this.#histories.get(active.key);
+    if (history === undefined) return;
+    if (!history.isChildNamed) this.#warnOfChild(history, active, leadership);
+    if (!history.isStatusNamed) this.#warnOfStatus(history, active);
+  }
+
+  /** The object has a new spec, or has left the cache. */
+  forget(key: string): void {
+    this.#histories.delete(key);
+  }
+
+  #warnOfChild(history: History, { key, id: reconcileId }: ActiveReconcile, leadership: Leadership): void {
     const { logger, recorder, sources } = this.#ports;
-    const loop = loopOf(history.streaks);
-    const object = sources.get(parseKey(key));
+    const loop = childLoopOf(history.ofChildren);
+    const object = loop && sources.get(parseKey(key));
     if (loop === undefined || object === undefined) return;
-    history.isReported = true;
+    history.isChildNamed = true;
     const fields = { key, reconcileId, ...loop, remedy: fieldRemedy };
     logger.warn('reconciles are in a loop: each changes a child, which triggers the next', fields);
     const message = `${describeLoop(loop)}; ${fieldRemedy}`;
@@ -97,9 +117,16 @@ export class LoopDetector {
     void recorder.record(object, event, { signal: leadership.signal, fence: leadership });
   }
 
-  /** The object has a new spec, or has left the cache. */
-  forget(key: string): void {
-    this.#histories.delete(key);
+  /** A busy watched kind looks the same as a loop, so this is no part of the report, and stops no deploy. */
+  #warnOfStatus(history: History, { key }: ActiveReconcile): void {
+    const loop = statusLoopOf(history.ofStatus);
+    if (loop === undefined) return;
+    history.isStatusNamed = true;
+    const fields = { key, ...loop, remedy: statusRemedy };
+    this.#ports.logger.warn(
+      'a time in a status has changed 100 times in a minute; reconciles may be in a loop',
+      fields,
+    );
   }
 
   #delayUndone({ key, triggers }: QueueItem, undone: readonly Undone[]): void {

@@ -6,16 +6,33 @@ import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { JsonPatchOperation, KubeClient, MutationOptions, WriteResult } from '../../client/kube-client.ts';
 import { isStatusError } from '../../client/status-error.ts';
 import { isRuntimeError } from '../../errors.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
+import { valueAt } from '../../object/json-pointer.ts';
+import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { keyOf, type ObjectKey } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
-import { isOwnApply, isOwnJsonPatch, isOwnMergePatch } from '../../write/own-change.ts';
+import {
+  isOwnApply,
+  isOwnJsonPatch,
+  isOwnMergePatch,
+  jsonPatchPaths,
+  mergePatchPaths,
+} from '../../write/own-change.ts';
 import { currentWriteLog } from '../context/reconcile-scope.ts';
-import { type EarlierState, effectOfDelete, effectOfUpdate, type Update, unknownEffect } from './write-effect.ts';
-import type { WriteEffect, WriteLog } from './write-log.ts';
+import {
+  effectOfDelete,
+  effectOfEviction,
+  effectOfScale,
+  effectOfUpdate,
+  type Update,
+  unknownEffect,
+} from './write-effect.ts';
+import type { EarlierState, WriteEffect, WriteLog } from './write-log.ts';
 
 type Informers = Pick<InformerRegistry, 'locate'>;
-type ObservedMethods = Pick<KubeClient, 'get' | 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete'>;
+type ObservedMethods = Pick<
+  KubeClient,
+  'get' | 'listPage' | 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete'
+>;
 
 interface Target {
   readonly kind: ResourceKind;
@@ -23,6 +40,8 @@ interface Target {
   /** `read`: the object on which `ctx.patch` is based. */
   readonly options: MutationOptions & { readonly read?: KubeObject };
 }
+
+const scaleKind = { apiVersion: 'autoscaling/v1', kind: 'Scale' };
 
 /** `client`, with observed writes. Give it to the `ConsistentWriter` of a manager, or reports list no changes. Outside a reconcile it behaves like `client`. */
 export function observeWrites(client: KubeClient, informers: Informers): KubeClient {
@@ -44,18 +63,33 @@ function observedMethods(client: KubeClient, informers: Informers): ObservedMeth
   ): Promise<WriteResult<T>> =>
     observe(informers, target, send, (earlier, result, log) => {
       const { subresource } = target.options;
-      // Other subresources, such as `scale`, respond with another kind.
-      if (subresource !== undefined && result.object.kind !== target.kind.kind) return unknownEffect;
-      log.see(result.object);
+      const object = withTrueKind(result.object, subresource);
+      log.see(object);
+      if (subresource === 'scale') return effectOfScale(earlier, object);
       return effectOfUpdate({ ...request, subresource }, earlier, result);
     });
   return {
     async get(kind, key, options) {
       const object = await client.get(kind, key, options);
-      if (object !== undefined && options.subresource === undefined) currentWriteLog()?.see(object);
+      const { subresource } = options;
+      const isState = subresource === undefined || subresource === 'scale';
+      if (object !== undefined && isState) currentWriteLog()?.see(withTrueKind(object, subresource));
       return object;
     },
+    async listPage(kind, options) {
+      const page = await client.listPage(kind, options);
+      // A list may be long, and only its terminating objects decide what a later write is called.
+      for (const object of page.items) {
+        if (object.metadata?.deletionTimestamp !== undefined) currentWriteLog()?.see(object, options.metadataOnly);
+      }
+      return page;
+    },
     async create(kind, object, options) {
+      if (options.subresource === 'eviction') {
+        const evict = () => client.create(kind, object, options);
+        if (isDryRunEviction(object)) return evict();
+        return observe(informers, { kind, key: keyOf(object), options }, evict, effectOfEviction);
+      }
       const result = await client.create(kind, object, options).catch((error: unknown) => {
         if (options.dryRun !== true && mayHaveWritten(error, options))
           currentWriteLog()?.add(kind, keyOf(object), unknownEffect);
@@ -75,11 +109,13 @@ function observedMethods(client: KubeClient, informers: Informers): ObservedMeth
       update({ kind, key, options }, () => client.jsonPatch(kind, key, operations, options), {
         lock: lockOf(operations),
         explains: (before, after) => isOwnJsonPatch(before, after, operations),
+        paths: () => jsonPatchPaths(operations),
       }),
     mergePatch: (kind, key, patch, options) =>
       update({ kind, key, options }, () => client.mergePatch(kind, key, patch, options), {
         lock: (patch as Partial<KubeObject>).metadata?.resourceVersion || undefined,
         explains: (before, after) => isOwnMergePatch(before, after, patch),
+        paths: () => mergePatchPaths(patch),
       }),
     delete: (kind, key, options) =>
       observe(informers, { kind, key, options }, () => client.delete(kind, key, options), effectOfDelete),
@@ -118,9 +154,15 @@ function earlierStates(informers: Informers, log: WriteLog, { kind, key, options
   // The cached object comes first, because a handler may have edited the others.
   return [
     { object: informer?.get(key), metadataOnly: informer?.metadataOnly === true },
-    { object: log.lastSeen(kind, key), metadataOnly: false },
+    log.lastSeen(kind, key),
+    options.subresource === 'scale' ? log.lastSeen(scaleKind, key) : undefined,
     { object: options.read, metadataOnly: isMetadataOnly(options.read) },
-  ].filter((state): state is EarlierState => state.object !== undefined);
+  ].filter((state): state is EarlierState => state?.object !== undefined);
+}
+
+/** The client gives each response the kind of its request, also a Scale. */
+function withTrueKind(object: KubeObject, subresource: string | undefined): KubeObject {
+  return subresource === 'scale' ? { ...object, ...scaleKind } : object;
 }
 
 function lockOf(operations: readonly JsonPatchOperation[]): string | undefined {
@@ -132,7 +174,11 @@ function isMetadataOnly(object: KubeObject | undefined): boolean {
   return Object.keys(object ?? {}).every((name) => name === 'apiVersion' || name === 'kind' || name === 'metadata');
 }
 
-/** A review, such as a SelfSubjectAccessReview, stores nothing and has no UID. A subresource, such as an eviction, may do anything. */
+function isDryRunEviction(eviction: KubeObject): boolean {
+  return valueAt(asJson(eviction), ['deleteOptions', 'dryRun', '0']) !== undefined;
+}
+
+/** A review, such as a SelfSubjectAccessReview, stores nothing and has no UID. A subresource, such as a binding, may do anything. */
 function effectOfCreate(
   { dryRun, subresource }: MutationOptions,
   { object }: WriteResult<KubeObject>,

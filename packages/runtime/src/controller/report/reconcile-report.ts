@@ -28,6 +28,17 @@ export interface ReportedChange {
   readonly summary: string;
 }
 
+/** A call of `ctx.get` or `ctx.list` that found nothing. */
+export interface ReportedRead {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace?: string;
+  /** Absent for a list, whose selectors are not reported. */
+  readonly name?: string;
+  /** Such as `Secret license`, or `any matching Pod`. */
+  readonly summary: string;
+}
+
 /** A field of a child that each reconcile changes, which triggers the next reconcile. */
 export interface ReportedLoop {
   /** Such as `Deployment shop`. */
@@ -50,8 +61,12 @@ export interface ReconcileReport {
    * `RequeueError`, or the runtime interrupted it.
    */
   readonly outcome: 'reconciled' | 'gone' | 'skipped' | 'waiting' | 'failed';
+  /** Present if the reconcile has failed because `onDelete` threw. */
+  readonly failedIn?: 'onDelete';
   readonly durationMs: number;
   readonly changes: readonly ReportedChange[];
+  /** The last ten reads that found nothing, if any, apart from objects that the reconcile then created. */
+  readonly notFound?: readonly ReportedRead[];
   /** Present while the reconciles of the object are in a loop. */
   readonly loop?: ReportedLoop;
 }
@@ -69,13 +84,19 @@ function isKnownChange({ action }: ReportedChange): boolean {
 }
 
 /** The report as fields of a log line. Their size is bounded, however many objects have changed. */
-export function logFieldsOf({ key, reconcileId, causes, outcome, durationMs, changes }: ReconcileReport): LogFields {
-  const fields = { key, reconcileId, triggers: causes, outcome, durationMs };
+export function logFieldsOf(report: ReconcileReport): LogFields {
+  const { key, reconcileId, causes, outcome, failedIn, durationMs, changes } = report;
+  const fields = { key, reconcileId, triggers: causes, outcome, ...(failedIn && { failedIn }), durationMs };
   if (changes.length === 0) return fields;
   const knownFirst = changes.toSorted((a, b) => Number(isKnownChange(b)) - Number(isKnownChange(a)));
   const logged = knownFirst.slice(0, maxLoggedChanges).map(({ summary }) => summary);
   const more = changes.length - logged.length;
   return { ...fields, changes: more === 0 ? logged : [...logged, `and ${more} more`] };
+}
+
+/** For the line of a reconcile that has failed or changed nothing, which a missing object may explain. */
+export function notFoundFieldsOf({ notFound }: ReconcileReport): LogFields {
+  return notFound === undefined ? {} : { notFound: notFound.map(({ summary }) => summary) };
 }
 
 /** `Deployment shop`, or `Deployment other/shop` outside the namespace of the reconciled object `key`. */
@@ -84,7 +105,7 @@ export function titleOf({ kind, namespace, name }: Omit<Trigger, 'reason'>, key:
   return isElsewhere ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
 }
 
-/** What happened to an object, such as `created`. `fields` describes its changed fields, and is empty if none is known. */
+/** What happened to an object, such as `created`. `fields` describes its changed fields, or only names them if the effect is unknown. It may be empty. */
 export function describeAction(action: ReportedAction, fields: string): string {
   switch (action) {
     case 'creates':
@@ -92,7 +113,7 @@ export function describeAction(action: ReportedAction, fields: string): string {
     case 'deletes':
       return 'deleted';
     case 'unknown':
-      return 'written, with unknown effect';
+      return `${fields} written, with unknown effect`.trimStart();
     case 'status':
       return fields || 'status changed';
     case 'changes':

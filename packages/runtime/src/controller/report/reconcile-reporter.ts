@@ -1,22 +1,26 @@
 /** Makes the report of each reconcile of one controller, and shows it: in the log, and to `k8sop dev`. */
 import { channel } from 'node:diagnostics_channel';
-import type { Logger } from '../../logger.ts';
-import { describeFields } from '../../object/field-changes.ts';
+import { dropsDebug, type Logger } from '../../logger.ts';
+import { describeFields, fieldName } from '../../object/field-changes.ts';
 import { formatKey, parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { ActiveReconcile } from '../loop/active-reconcile.ts';
 import type { ReconcileOutcome } from '../loop/reconcile-outcome.ts';
 import type { Sources } from '../sources/sources.ts';
-import { describeTrigger } from './describe-trigger.ts';
+import { type CreationTrigger, creationTrigger } from './creation-trigger.ts';
+import { describeTrigger, type TriggeredObject } from './describe-trigger.ts';
+import type { EmptyRead } from './empty-reads.ts';
 import type { LoopDetector } from './loop-detector.ts';
 import {
   describeAction,
   fitPhrase,
   hasChangedObjects,
   logFieldsOf,
+  notFoundFieldsOf,
   type ReconcileReport,
   type ReportedChange,
+  type ReportedRead,
   titleOf,
 } from './reconcile-report.ts';
 import type { WrittenObject } from './write-log.ts';
@@ -29,6 +33,8 @@ export interface ReportWithValues {
   readonly error: Error | undefined;
   /** Of the reconciled object. */
   readonly generation: number | undefined;
+  /** In the order of `report.notFound`: whether creating that object would trigger the reconcile. */
+  readonly creationTriggers?: readonly CreationTrigger[];
 }
 
 /** Publishes each `ReportWithValues`, and the webhooks' verdicts. It is internal, because the values may be secrets. */
@@ -43,10 +49,17 @@ export interface ReconcileReporterPorts {
 }
 
 /** What is known when a reconcile begins. */
-export interface Beginning {
+export interface Beginning extends TriggeredObject {
   readonly item: QueueItem;
   readonly active: ActiveReconcile;
-  readonly hasNewSpec: boolean | undefined;
+}
+
+/** What a report is built from. Most reconciles send nothing and have no listener, so they need no report. */
+export interface Ending {
+  readonly beginning: Beginning;
+  readonly outcome: ReconcileOutcome;
+  readonly written: readonly WrittenObject[];
+  readonly durationMs: number;
 }
 
 export class ReconcileReporter {
@@ -60,50 +73,72 @@ export class ReconcileReporter {
 
   begin(item: QueueItem, active: ActiveReconcile): Beginning {
     const { key, triggers } = item;
-    const object = this.#ports.sources.get(parseKey(key));
-    const generation = object?.metadata.generation;
+    const metadata = this.#ports.sources.get(parseKey(key))?.metadata;
+    const generation = metadata?.generation;
     const last = this.#generations.get(key);
     const hasNewSpec = last === undefined || generation === undefined ? undefined : last !== generation;
     if (generation !== undefined && hasNewSpec !== false) this.#generations.set(key, generation);
     // A kind without a generation does not show whether an update has changed its spec.
     if (hasNewSpec ?? triggers.some(({ reason }) => reason === 'updated')) this.#ports.loops.forget(key);
-    return { item, active, hasNewSpec };
+    return { item, active, key, hasNewSpec, isTerminating: metadata?.deletionTimestamp !== undefined };
   }
 
   /** The handler has returned or thrown. */
-  end({ item, active, hasNewSpec }: Beginning, outcome: ReconcileOutcome): ReconcileReport {
-    const { key, triggers } = item;
+  end(beginning: Beginning, outcome: ReconcileOutcome): Ending {
+    const { item, active, key } = beginning;
     const written = active.writes.close().map((object) => this.#withOwnStatusOnly(object, key));
     this.#ports.loops.count(item, active, written);
-    const loop = this.#ports.loops.loopOf(key);
-    const report: ReconcileReport = {
-      controller: this.#ports.spec.name,
+    const ending = { beginning, outcome, written, durationMs: active.ageMs };
+    if (devChannel.hasSubscribers) devChannel.publish(this.#withValues(ending));
+    return ending;
+  }
+
+  reportOf({ beginning, outcome, written, durationMs }: Ending): ReconcileReport {
+    const { spec, loops } = this.#ports;
+    const { item, active, key } = beginning;
+    const notFound = active.emptyReads.unmetBy(written).map((read) => reportedRead(read, key));
+    const loop = loops.loopOf(key);
+    const result = reportedOutcome(outcome);
+    return {
+      controller: spec.name,
       key,
       reconcileId: active.id,
-      triggers,
-      causes: triggers.map((trigger) => describeTrigger(trigger, key, hasNewSpec)),
-      outcome: reportedOutcome(outcome),
-      durationMs: Math.round(active.ageMs),
+      triggers: item.triggers,
+      causes: item.triggers.map((trigger) => describeTrigger(trigger, beginning, spec)),
+      outcome: result,
+      ...(result === 'failed' && active.hasOnDeleteThrown && { failedIn: 'onDelete' }),
+      durationMs: Math.round(durationMs),
       changes: written.map((object) => withoutValues(object, key)),
+      ...(notFound.length > 0 && { notFound }),
       ...(loop && { loop }),
     };
-    if (devChannel.hasSubscribers) {
-      const error = 'error' in outcome ? outcome.error : undefined;
-      const generation = this.#generations.get(key);
-      devChannel.publish({ report, written, error, generation } satisfies ReportWithValues);
-    }
-    return report;
   }
 
   /** Logs a reconcile that returned. `FailureReport` logs the others. */
-  log(report: ReconcileReport): void {
-    this.#ports.logger[hasChangedObjects(report) ? 'info' : 'debug']('reconciled', logFieldsOf(report));
+  log(ending: Ending): void {
+    const { logger } = this.#ports;
+    if (ending.written.length === 0 && dropsDebug(logger)) return;
+    const report = this.reportOf(ending);
+    if (hasChangedObjects(report)) logger.info('reconciled', logFieldsOf(report));
+    else logger.debug('reconciled', { ...logFieldsOf(report), ...notFoundFieldsOf(report) });
   }
 
   /** The object has left the cache. */
   forget(key: string): void {
     this.#generations.delete(key);
     this.#ports.loops.forget(key);
+  }
+
+  #withValues(ending: Ending): ReportWithValues {
+    const { beginning, outcome, written } = ending;
+    const reads = beginning.active.emptyReads.unmetBy(written);
+    return {
+      report: this.reportOf(ending),
+      written,
+      error: 'error' in outcome ? outcome.error : undefined,
+      generation: this.#generations.get(beginning.key),
+      creationTriggers: reads.map((read) => creationTrigger(read, this.#ports.spec)),
+    };
   }
 
   /** Writing the status of another object is a change like any other. */
@@ -114,8 +149,22 @@ export class ReconcileReporter {
 }
 
 function withoutValues({ fields, ...object }: WrittenObject, key: string): ReportedChange {
-  const described = describeAction(object.action, fitPhrase(describeFields(fields, { values: false })));
-  return { ...object, fields: fields.map(({ path }) => path), summary: `${titleOf(object, key)}: ${described}` };
+  const paths = fields.map(({ path }) => path);
+  const phrase =
+    object.action === 'unknown' ? paths.map(fieldName).join(', ') : describeFields(fields, { values: false });
+  const described = describeAction(object.action, fitPhrase(phrase));
+  return { ...object, fields: paths, summary: `${titleOf(object, key)}: ${described}` };
+}
+
+function reportedRead({ kind: { apiVersion, kind }, namespace, name }: EmptyRead, key: string): ReportedRead {
+  // A handler in JavaScript may pass anything as a name, and a report must not throw.
+  const read = { apiVersion, kind, ...(namespace !== undefined && { namespace: fitPhrase(`${namespace}`) }) };
+  if (name !== undefined) {
+    const named = { ...read, name: fitPhrase(`${name}`) };
+    return { ...named, summary: titleOf(named, key) };
+  }
+  const isElsewhere = Boolean(namespace) && !key.startsWith(`${namespace}/`);
+  return { ...read, summary: `any matching ${kind}${isElsewhere ? ` in ${read.namespace}` : ''}` };
 }
 
 function reportedOutcome(outcome: ReconcileOutcome): ReconcileReport['outcome'] {

@@ -17,7 +17,7 @@ export function noteShared(
   const digest = outcome === 'updated' ? hash('sha256', JSON.stringify(desired), 'base64') : '';
   if (digest !== '' && sharedApplies.get(id) === digest) {
     const manager = `${spec.fieldManager}, for another ${spec.kind.kind}`;
-    active.noteRestored({ kind: desired.kind, object: keyTextOf(desired), manager });
+    active.noteUndone({ kind: desired.kind, object: keyTextOf(desired), manager });
   }
   sharedApplies.set(id, digest);
 }

@@ -1,20 +1,18 @@
 /**
- * The effect of one request, from its response and the states of the object that were known before. A request is known to have changed
- * its object only by the proofs of `own-change.ts`: a new resourceVersion alone may be the work of another writer.
+ * The effect of one request, from its response and the states of the object that were known before. A new resourceVersion alone may be the
+ * work of another writer. So an update is known to have changed its object only by the proofs of `own-change.ts`, or if a field that a
+ * patch names has changed.
  */
 import type { DeleteResult, WriteResult } from '../../client/kube-client.ts';
 import { delaysDeletion } from '../../object/delays-deletion.ts';
 import type { FieldChange } from '../../object/field-changes.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
+import { valueAt } from '../../object/json-pointer.ts';
+import { asJson, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 import { contentChanges, rollsPods, statusChanges } from '../../object/object-changes.ts';
-import type { WriteEffect } from './write-log.ts';
-
-/** A state of an object before a request. */
-export interface EarlierState {
-  readonly object: KubeObject;
-  /** Whether `object` lacks all but its metadata. */
-  readonly metadataOnly: boolean;
-}
+import { isNewerVersion } from '../../object/resource-version.ts';
+import type { FieldPath } from '../../write/own-change.ts';
+import { withFieldsOf } from './with-fields-of.ts';
+import type { EarlierState, WriteEffect } from './write-log.ts';
 
 export interface Update {
   readonly subresource: string | undefined;
@@ -22,32 +20,59 @@ export interface Update {
   readonly lock: string | undefined;
   /** Whether the request alone leads from `before` to `after`. */
   readonly explains: (before: KubeObject, after: KubeObject) => boolean;
+  /** The fields that a patch writes. */
+  readonly paths?: () => readonly FieldPath[];
 }
 
 export const unknownEffect: WriteEffect = { action: 'unknown', fields: [] };
+const deletion: WriteEffect = { action: 'deletes', fields: [] };
 
 /** Caches drop this annotation, so a response would seem to add it. */
 const lastApplied = 'metadata.annotations["kubectl.kubernetes.io/last-applied-configuration"]';
 
 /** The effect of an apply or a patch; undefined if it changed nothing. */
 export function effectOfUpdate(
-  { subresource, lock, explains }: Update,
+  update: Update,
   earlier: readonly EarlierState[],
   { object: after, created }: WriteResult<KubeObject>,
 ): WriteEffect | undefined {
   if (created) return { action: 'creates', fields: [] };
+  const { subresource, lock, explains } = update;
   const { uid, resourceVersion, deletionTimestamp } = after.metadata;
   const states = earlier.filter(({ object }) => object.metadata.uid === uid);
   const stateAt = (version: string | undefined): readonly EarlierState[] =>
     states.filter(({ object }) => object.metadata.resourceVersion === version);
   // The write that removes the last finalizer stores no new version.
-  if (deletionTimestamp !== undefined && !delaysDeletion(after)) return { action: 'deletes', fields: [] };
+  if (deletionTimestamp !== undefined && !delaysDeletion(after)) return deletion;
   if (lock === undefined ? stateAt(resourceVersion).length > 0 : lock === resourceVersion) return undefined;
   const bases = lock === undefined ? states.filter(({ object }) => explains(object, after)) : stateAt(lock);
-  if (lock === undefined && bases.length === 0) return unknownEffect;
+  if (lock === undefined && bases.length === 0) return effectOnPatchedFields(update, states, after);
   const before = bases.find(({ metadataOnly }) => !metadataOnly)?.object;
   if (subresource === 'status') return { action: 'status', fields: before ? statusFields(before, after) : [] };
   return before === undefined ? { action: 'changes', fields: [] } : effectOnContent(before, after);
+}
+
+/** Something else has changed the object too, so only the fields of the request are compared. */
+function effectOnPatchedFields(
+  { subresource, paths }: Update,
+  states: readonly EarlierState[],
+  after: KubeObject,
+): WriteEffect {
+  const byAge = newestFirst(states);
+  const state = byAge.find(({ metadataOnly }) => !metadataOnly) ?? byAge[0];
+  if (paths === undefined || state === undefined) return unknownEffect;
+  const before = state.object;
+  const patched = withFieldsOf(
+    before,
+    after,
+    paths().filter(([name]) => !state.metadataOnly || name === 'metadata'),
+  );
+  const effect: WriteEffect =
+    subresource === 'status'
+      ? { action: 'status', fields: statusFields(before, patched) }
+      : effectOnContent(before, patched);
+  // The patch may still have undone a change that was made after the read.
+  return effect.fields.length === 0 ? unknownEffect : effect;
 }
 
 /** The status of a condition comes before its reason and its message. */
@@ -65,15 +90,44 @@ function effectOnContent(before: KubeObject, after: KubeObject): WriteEffect {
   return { action: 'restarts', fields: fields.toSorted((a, b) => inTemplate(b) - inTemplate(a)) };
 }
 
-/** The effect of a delete; undefined if the object was absent or terminating already. */
+/** The effect of a write to the subresource `scale`, whose response has the resourceVersion of the scaled object. */
+export function effectOfScale(earlier: readonly EarlierState[], scale: KubeObject): WriteEffect | undefined {
+  const { uid, resourceVersion } = scale.metadata;
+  const states = newestFirst(earlier.filter(({ object }) => object.metadata.uid === uid));
+  if (states.some(({ object }) => object.metadata.resourceVersion === resourceVersion)) return undefined;
+  const before = states.map(({ object }) => replicasOf(object)).find((replicas) => replicas !== undefined);
+  const field = { path: 'spec.replicas', after: replicasOf(scale) };
+  if (before === undefined || before === field.after) return { action: 'unknown', fields: [field] };
+  return { action: 'changes', fields: [{ ...field, before }] };
+}
+
+/** A Scale omits 0. */
+function replicasOf(object: KubeObject): JsonValue | undefined {
+  return valueAt(asJson(object), ['spec', 'replicas']) ?? (object.kind === 'Scale' ? 0 : undefined);
+}
+
+/** The effect of a delete; undefined if the object was absent, or was seen terminating. */
 export function effectOfDelete(
   earlier: readonly EarlierState[],
   { outcome, object: after }: DeleteResult<KubeObject>,
 ): WriteEffect | undefined {
   if (outcome === 'absent') return undefined;
-  if (outcome === 'gone') return { action: 'deletes', fields: [] };
-  const states = earlier.filter(({ object }) => object.metadata.uid === after?.metadata.uid);
-  if (states.length === 0) return unknownEffect;
-  const wasTerminating = states.some(({ object }) => object.metadata.deletionTimestamp !== undefined);
-  return wasTerminating ? undefined : { action: 'deletes', fields: [] };
+  return outcome === 'terminating' && wasTerminating(earlier, after) ? undefined : deletion;
+}
+
+/** The effect of an accepted eviction. Its response does not identify the pod, so the newest known state does. */
+export function effectOfEviction(earlier: readonly EarlierState[]): WriteEffect | undefined {
+  return wasTerminating(earlier, newestFirst(earlier)[0]?.object) ? undefined : deletion;
+}
+
+function wasTerminating(earlier: readonly EarlierState[], object: KubeObject | undefined): boolean {
+  return earlier.some(
+    ({ object: { metadata } }) => metadata.uid === object?.metadata.uid && metadata.deletionTimestamp !== undefined,
+  );
+}
+
+function newestFirst(states: readonly EarlierState[]): readonly EarlierState[] {
+  const isNewer = (a: EarlierState, b: EarlierState): number =>
+    Number(isNewerVersion(a.object.metadata.resourceVersion, b.object.metadata.resourceVersion));
+  return states.toSorted((a, b) => isNewer(b, a) - isNewer(a, b));
 }

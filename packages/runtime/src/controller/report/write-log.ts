@@ -13,6 +13,13 @@ export interface WriteEffect {
   readonly fields: readonly FieldChange[];
 }
 
+/** A state of an object before a request. */
+export interface EarlierState {
+  readonly object: KubeObject;
+  /** Whether `object` lacks all but its metadata. */
+  readonly metadataOnly: boolean;
+}
+
 export type WrittenObject = KindName & ObjectKey & WriteEffect;
 
 /** A write follows its read closely, and a handler may read any number of objects. */
@@ -22,19 +29,19 @@ const updates: readonly ReportedAction[] = ['status', 'changes', 'restarts'];
 
 export class WriteLog {
   /** Most reconciles send no request, and allocate neither map. */
-  #seen: BoundedMap<KubeObject> | undefined;
+  #seen: BoundedMap<EarlierState> | undefined;
   #written: Map<string, WrittenObject> | undefined;
   #isClosed = false;
 
   /** The state of an object in the last response to this reconcile. */
-  lastSeen(kind: KindName, key: ObjectKey): KubeObject | undefined {
+  lastSeen(kind: KindName, key: ObjectKey): EarlierState | undefined {
     return this.#seen?.get(`${kindId(kind)}|${formatKey(key)}`);
   }
 
-  see(object: KubeObject): void {
+  see(object: KubeObject, metadataOnly = false): void {
     if (this.#isClosed) return;
     this.#seen ??= new BoundedMap(maxSeenObjects);
-    this.#seen.set(objectId(object), object);
+    this.#seen.set(objectId(object), { object, metadataOnly });
   }
 
   add({ apiVersion, kind }: KindName, key: ObjectKey, effect: WriteEffect): void {

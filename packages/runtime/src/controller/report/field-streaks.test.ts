@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import type { Trigger } from '../../queue/trigger.ts';
+import {
+  childLoopOf,
+  nextChildStreaks,
+  nextStatusStreaks,
+  type Reconcile,
+  type Streak,
+  statusLoopOf,
+} from './field-streaks.ts';
+
+const startMs = Date.UTC(2030, 0, 1);
+const web = { apiVersion: 'apps/v1', kind: 'Deployment', namespace: 'default', name: 'web' };
+const child: Trigger = { ...web, reason: 'owned' };
+const sibling: Trigger = { ...child, name: 'db' };
+const pod: Trigger = { reason: 'watched', kind: 'Pod', namespace: 'default', name: 'web-0' };
+const timer: Trigger = { reason: 'requeue' };
+
+const values = {
+  'an ISO time': (step: number) => new Date(startMs + step * 1_000).toISOString(),
+  'a Unix time': (step: number) => `at ${startMs / 1_000 + step}`,
+  'an order': (step: number) =>
+    [
+      ['a', 'b'],
+      ['b', 'a'],
+    ][step % 2],
+  'a string': (step: number) => `step-${step}`,
+  'a resourceVersion': (step: number) => `${4_000_000_000 + step}`,
+  'a number': (step: number) => startMs + step,
+};
+
+interface Series {
+  readonly value: keyof typeof values;
+  readonly triggers?: readonly Trigger[];
+  /** Whether a reconcile that changes nothing follows each change. */
+  readonly pauses?: boolean;
+  readonly everyMs?: number;
+}
+
+function reconcilesOf(path: string, count: number, series: Series): readonly Reconcile[] {
+  const { value, triggers = [child], pauses = false, everyMs = 100 } = series;
+  return Array.from({ length: count }, (_, step) => {
+    const fields = [{ path, before: values[value](step), after: values[value](step + 1) }];
+    const quiet = { key: 'default/shop', triggers, written: [], nowMs: step * everyMs, wallMs: startMs };
+    return [{ ...quiet, written: [{ ...web, action: 'changes', fields } as const] }, ...(pauses ? [quiet] : [])];
+  }).flat();
+}
+
+describe('ten changes of a field of a child', () => {
+  const loopOf = (series: Series) =>
+    childLoopOf(reconcilesOf('spec.stamp', 10, series).reduce<readonly Streak[]>(nextChildStreaks, []));
+
+  it.each<Series>([
+    { value: 'a string' },
+    { value: 'a string', triggers: [pod, child] },
+    { value: 'a string', everyMs: 299_000 },
+    { value: 'an ISO time', triggers: [pod, child], pauses: true },
+    { value: 'a Unix time', pauses: true },
+    { value: 'an order', pauses: true },
+  ])('are a loop for %j', (series) => {
+    expect(loopOf(series)).toEqual({ child: 'Deployment web', field: 'spec.stamp' });
+  });
+
+  it.each<Series>([
+    { value: 'a number' },
+    { value: 'a string', pauses: true },
+    { value: 'a resourceVersion', pauses: true },
+    { value: 'an ISO time', triggers: [pod] },
+    { value: 'an ISO time', triggers: [child, sibling] },
+    { value: 'an ISO time', triggers: [child, timer] },
+    { value: 'an ISO time', everyMs: 300_000 },
+  ])('are no loop for %j', (series) => {
+    expect(loopOf(series)).toBeUndefined();
+  });
+});
+
+describe('changes of a field of a status', () => {
+  const loopOf = (count: number, series: Series) =>
+    statusLoopOf(reconcilesOf('status.seen', count, series).reduce<readonly Streak[]>(nextStatusStreaks, []));
+
+  it.each<Series>([{ value: 'an ISO time', pauses: true }, { value: 'a number' }])(
+    'are a loop from the 100th for %j',
+    (series) => {
+      expect([loopOf(99, series), loopOf(100, series)?.field]).toEqual([undefined, 'status.seen']);
+    },
+  );
+
+  it.each<Series>([
+    { value: 'a string' },
+    { value: 'an ISO time', triggers: [timer] },
+    { value: 'an ISO time', everyMs: 700 },
+  ])('are no loop for %j', (series) => {
+    expect(loopOf(300, series)).toBeUndefined();
+  });
+});
