@@ -57,6 +57,25 @@ describe('the tree of custom resources', () => {
     expect(tree).toBe('Secret shop/a\n└─ Service copy\nSecret shop/b  reconcile failed: no key\n');
   });
 
+  it('marks a Service whose selector matches no pod, unless its workload is scaled to zero', () => {
+    const services = ['web', 'idle', 'typo'].map((app) =>
+      object('v1 Service', app, 'a', { spec: { selector: { app } } }),
+    );
+    const atZero = (app: string) => ({ spec: { replicas: 0, template: { metadata: { labels: { app } } } } });
+    const pod = (namespace: string, app: string) =>
+      object('v1 Pod', app, undefined, { metadata: { namespace, labels: { app } } });
+    const others = [
+      object('v1 Service', 'manual', 'a'),
+      pod('shop', 'web'),
+      pod('other', 'typo'),
+      object('apps/v1 Deployment', 'sleeps', undefined, atZero('idle')),
+      object('apps/v1 ReplicaSet', 'earlier', 'sleeps', atZero('typo')),
+    ];
+    expect(objectTree([object('example.com/v1 A', 'a')], [...services, ...others], false)).toBe(
+      'A shop/a\n├─ Service web\n├─ Service idle\n├─ Service typo  selector app=typo matches no pod\n└─ Service manual\n',
+    );
+  });
+
   it('shows readiness in green and red on a terminal', () => {
     const tree = objectTree([orders], [object('v1 Pod', 'a', 'orders', condition('Ready', 'True'))], true);
     expect(tree).toContain('\u001b[31mnot ready');

@@ -88,6 +88,37 @@ describe('the output of k8sop dev', () => {
     expect(printedFields(fields, mask)).toEqual(['env A: admin → ***', 'env DATABASE added: ***']);
   });
 
+  it("masks the strings of a Secret's JSON inside longer values", () => {
+    const mask = new ValueMask();
+    const json = JSON.stringify({ keys: ['key-4711'], nested: JSON.stringify({ token: 'token-0815' }) });
+    mask.addStored({ apiVersion: 'v1', kind: 'Secret', metadata: {}, data: { json: btoa(json) } } as never);
+    expect(printedFields([variable('A', 'none', '/?key=key-4711&t=token-0815')], mask)).toEqual([
+      'env A: none → /?key=***&t=***',
+    ]);
+  });
+
+  it('escapes control characters in errors', () => {
+    const logged = JSON.stringify({ level: 'error', time, msg: 'x', err: { message: '\u001b[2J' } });
+    const lines = printed(...failure('1', '\u001b[2J'), ...failure('2', '\u001b[3J', 'waiting'), logged);
+    expect(lines.filter((line) => line.includes('\\u{1b}['))).toHaveLength(3);
+    expect(lines.join()).not.toContain('\u001b');
+  });
+
+  it('says that onDelete failed, and shows the reads that found nothing with the effect of a creation', () => {
+    const notFound = [
+      { apiVersion: 'v1', kind: 'Secret', name: 'login', summary: 'Secret login' },
+      { apiVersion: 'v1', kind: 'Pod', summary: 'any matching Pod' },
+    ];
+    const err = { type: 'Error', message: 'no login', stack: '' };
+    const failed = { outcome: 'failed', failedIn: 'onDelete', causes: ['it was deleted'], err } as const;
+    expect(printed(report({ ...failed, notFound, creationTriggers: ['always', 'never'] }))).toEqual([
+      '12:04:31 shop/orders onDelete failed in 41 ms; it ran because it was deleted',
+      '  not found: Secret login; creating it triggers this reconcile',
+      '  not found: any matching Pod; creating one does not trigger this reconcile without .watches(Pod)',
+      '  Error: no login',
+    ]);
+  });
+
   it('hides an old value that comes from a sample, and shows one that the operator has written', () => {
     const mask = new ValueMask();
     mask.addSample({ ...web, metadata: web, spec: { template: { env: [{ value: 'from-production' }] } } } as never);
@@ -106,10 +137,10 @@ describe('the output of k8sop dev', () => {
   it('collapses repeated failures until the error changes or the reconcile succeeds', () => {
     const lines = [...failure('1', 'a'), ...['2', '3', '4'].flatMap((id) => failure(id, 'b')), report()];
     expect(printed(...lines)).toEqual([
-      '12:04:31 shop/orders failed in 41 ms, because its spec changed',
+      '12:04:31 shop/orders failed in 41 ms; it ran because its spec changed',
       '  Error: a',
       '  do this',
-      '12:04:31 shop/orders failed in 41 ms, because its spec changed',
+      '12:04:31 shop/orders failed in 41 ms; it ran because its spec changed',
       '  Error: b',
       '  do this',
       '12:04:31 shop/orders failed again; retries with the same error are not shown',

@@ -361,7 +361,7 @@ describe('the installed package k8sop', () => {
       await dev.prints(/default\/shop reconciled/);
       await dev.save('src/operator.ts', 'ctx.resource.spec;', 'ctx.resource.spec.typo;');
       await dev.prints(
-        /shop failed in \d+ ms, .*\n {2}TypeError.*\n {2}at .*src\/operator\.ts:\d+[^]*shop failed again/,
+        /shop failed in \d+ ms; .*\n {2}TypeError.*\n {2}at .*src\/operator\.ts:\d+[^]*shop failed again/,
       );
       await dev.prints(/type errors:\n {2}src\/operator\.ts.*Property 'typo' does not exist/);
       await dev.save('src/operator.ts', 'spec.typo;', 'spec;');

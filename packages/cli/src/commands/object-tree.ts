@@ -1,8 +1,9 @@
 /** Custom resources and other reconciled objects with their children as a tree, and whether each object is ready. */
 import { styleText } from 'node:util';
-import type { KubeObject } from '@k8sop/builders';
+import type { KubeObject, ObjectMeta } from '@k8sop/builders';
 import { Condition } from '@k8sop/runtime';
 import type { DevReconcile } from './dev/reconcile-trace.ts';
+import { printable } from './terminal.ts';
 
 export interface Readiness {
   readonly isReady: boolean;
@@ -12,6 +13,16 @@ export interface Readiness {
 
 interface Status {
   readonly conditions?: readonly { type?: string; status?: string; reason?: string; message?: string }[];
+}
+
+interface ServiceSpec {
+  readonly type?: string;
+  readonly selector?: Readonly<Record<string, string>>;
+}
+
+interface WorkloadSpec {
+  readonly replicas?: number;
+  readonly template?: { readonly metadata?: ObjectMeta };
 }
 
 /** Undefined for an object that has no notion of readiness, such as a ConfigMap. */
@@ -45,7 +56,7 @@ export function objectTree(
   lastReconciles: (object: KubeObject) => readonly Pick<DevReconcile, 'outcome' | 'err'>[] = () => [],
 ): string {
   const resources = [...customResources, ...builtIn.filter((object) => lastReconciles(object).length > 0)];
-  const oneLine = (text = ''): string => text.replaceAll(/[\s\p{Cc}]+/gu, ' ');
+  const oneLine = (text = ''): string => printable(text.replaceAll(/[\s\p{Cc}]+/gu, ' '));
   const paint = (color: 'green' | 'red', text: string): string =>
     hasColor ? styleText(color, text, { validateStream: false }) : text;
   const childrenOf = Map.groupBy([...customResources, ...builtIn], ownerOf);
@@ -59,9 +70,11 @@ export function objectTree(
     const failure = lastReconciles(object).find(({ outcome }) => outcome === 'failed');
     const mark = failure === undefined ? '' : `  ${paint('red', `reconcile failed: ${oneLine(failure.err?.message)}`)}`;
     const state = readiness?.isReady === true ? paint('green', 'ready') : paint('red', `not ready: ${reason}`);
+    const selector = unmatchedSelector(object, builtIn);
+    const note = selector === undefined ? '' : `  ${paint('red', `selector ${oneLine(selector)} matches no pod`)}`;
     const children = childrenOf.get(object.metadata.uid) ?? [];
     return [
-      `${branch}${titleOf(object, owner?.metadata.namespace)}${readiness === undefined ? '' : `  ${state}`}${mark}\n`,
+      `${branch}${titleOf(object, owner?.metadata.namespace)}${readiness === undefined ? '' : `  ${state}`}${note}${mark}\n`,
       ...children.flatMap((child, index) =>
         index === children.length - 1
           ? lines(child, object, `${indent}└─ `, `${indent}   `)
@@ -73,6 +86,26 @@ export function objectTree(
   const uids = new Set(resources.map(({ metadata }) => metadata.uid));
   const roots = resources.filter((resource) => !uids.has(ownerOf(resource)));
   return [...roots, ...resources].flatMap((root) => lines(root, undefined, '', '')).join('');
+}
+
+/** The selector of a Service that matches no pod, unless it matches the pod template of a workload that is scaled to zero. */
+function unmatchedSelector(
+  service: KubeObject & { readonly spec?: ServiceSpec },
+  all: readonly KubeObject[],
+): string | undefined {
+  if (service.apiVersion !== 'v1' || service.kind !== 'Service' || service.spec?.type === 'ExternalName')
+    return undefined;
+  const selector = Object.entries(service.spec?.selector ?? {});
+  if (selector.length === 0) return undefined;
+  const matches = ({ labels }: ObjectMeta = {}): boolean => selector.every(([name, value]) => labels?.[name] === value);
+  const isSelected = (object: KubeObject & { readonly spec?: WorkloadSpec }): boolean => {
+    if (object.metadata.namespace !== service.metadata.namespace) return false;
+    if (object.kind === 'Pod') return matches(object.metadata);
+    // A Deployment keeps its earlier ReplicaSets at zero.
+    if (object.kind === 'ReplicaSet' && ownerOf(object) !== undefined) return false;
+    return object.spec?.replicas === 0 && matches(object.spec.template?.metadata);
+  };
+  return all.some(isSelected) ? undefined : selector.map((pair) => pair.join('=')).join();
 }
 
 /** The owner's UID. A child outside its owner's namespace has a label instead of an owner reference. */

@@ -16,7 +16,8 @@ export function changeLines(written: readonly WrittenObject[], key: string): rea
   const shown = written.slice(0, maxObjects);
   const width = Math.max(...shown.map((object) => reportedTitle(object, key).length));
   const lines = shown.flatMap((object) => {
-    const [first = '', ...rest] = limited(object.fields.slice(0, maxFields).map(describeField), object.fields.length);
+    const describe = object.action === 'unknown' ? ({ path }: FieldChange) => fieldName(path) : describeField;
+    const [first = '', ...rest] = limited(object.fields.slice(0, maxFields).map(describe), object.fields.length);
     return [
       `${reportedTitle(object, key).padEnd(width)}   ${describeAction(object.action, first)}`,
       ...rest.map((field) => `${' '.repeat(width)}   ${field}`),

@@ -4,6 +4,7 @@ import { describeLoop } from '@k8sop/runtime';
 import { clockOf, entryOf, failureOf, readableLine } from '../readable-line.ts';
 import { printable } from '../terminal.ts';
 import { changeLines } from './change-lines.ts';
+import { notFoundLines } from './not-found-lines.ts';
 import type { DevAdmission, DevReconcile } from './reconcile-trace.ts';
 import type { ValueMask } from './value-mask.ts';
 
@@ -44,7 +45,7 @@ export class ReconcileLog {
 
   /** The objects whose last reconcile threw, each with the error's message. */
   get unfinished(): readonly string[] {
-    return [...this.#streaks.values()].map(({ report }) => `${report.key}: ${report.err?.message}`);
+    return [...this.#streaks.values()].map(({ report }) => printable(`${report.key}: ${report.err?.message}`));
   }
 
   /** One sentence for each object whose reconciles are in a loop. */
@@ -63,9 +64,11 @@ export class ReconcileLog {
   /** The text to print for a line of the operator's stdout; undefined if it adds nothing. */
   read(line: string): string | undefined {
     const at = line.lastIndexOf(reportPrefix);
-    if (at < 0) return this.#logged(line);
+    if (at < 0) return entryOf(line) === undefined ? line : printableLines(this.#logged(line));
     const message = JSON.parse(line.slice(at + reportPrefix.length)) as DevReconcile | DevAdmission;
-    const text = 'admission' in message ? this.#admitted(message) : this.#reconciled(this.#withSampleEdit(message));
+    const text = printableLines(
+      'admission' in message ? this.#admitted(message) : this.#reconciled(this.#withSampleEdit(message)),
+    );
     return at === 0 ? text : `${line.slice(0, at)}\n${text ?? ''}`.trimEnd(); // the operator left a line unfinished
   }
 
@@ -108,7 +111,7 @@ export class ReconcileLog {
     const failures = before?.count === 1 ? '1 failure' : `${before?.count} failures`;
     const recovery = before?.report.outcome === 'failed' ? ` after ${failures}` : '';
     const verb = report.outcome === 'gone' ? 'released' : report.outcome;
-    return `${verb} in ${report.durationMs} ms${recovery}, ${because(report)}${this.#changes(report)}`;
+    return `${verb} in ${report.durationMs} ms${recovery}, ${because(report)}${this.#changes(report)}${notFound(report)}`;
   }
 
   #threw(report: DevReconcile, err: NonNullable<DevReconcile['err']>): string | undefined {
@@ -116,11 +119,14 @@ export class ReconcileLog {
     const count = before?.report.err?.message === err.message ? before.count + 1 : 1;
     this.#streaks.set(idOf(report), { report, count });
     const changes = this.#changes(report);
+    // "failed, because it was deleted" would read as the cause of the failure.
+    const details = `it ran ${because(report)}${changes}${notFound(report)}`;
     if (report.outcome === 'waiting')
-      return count === 1 || changes !== '' ? `waits: ${err.message}; it ran ${because(report)}${changes}` : undefined;
-    if (count === 1) return `failed in ${report.durationMs} ms, ${because(report)}${changes}${failureOf(err)}`;
-    if (changes !== '') return `failed again, ${because(report)}${changes}`;
-    return count === 2 ? 'failed again; retries with the same error are not shown' : undefined;
+      return count === 1 || changes !== '' ? `waits: ${printable(err.message)}; ${details}` : undefined;
+    const failed = report.failedIn === undefined ? 'failed' : `${report.failedIn} failed`;
+    if (count === 1) return `${failed} in ${report.durationMs} ms; ${details}${failureOf(err)}`;
+    if (changes !== '') return `${failed} again; ${details}`;
+    return count === 2 ? `${failed} again; retries with the same error are not shown` : undefined;
   }
 
   /** Indented lines to append. */
@@ -142,6 +148,18 @@ export class ReconcileLog {
 
 function idOf({ controller, key }: DevReconcile): string {
   return `${controller} ${key}`;
+}
+
+/** An error may quote any string from the cluster. */
+function printableLines(text: string | undefined): string | undefined {
+  return text?.split('\n').map(printable).join('\n');
+}
+
+/** Indented lines to append. */
+function notFound(report: DevReconcile): string {
+  return notFoundLines(report)
+    .map((line) => `\n${printable(line)}`)
+    .join('');
 }
 
 /** Such as `because its spec changed`. */

@@ -4,7 +4,9 @@ import type { AdmissionReport } from '@k8sop/operator/plan';
 import { devChannelName, type ReconcileReport, type ReportWithValues } from '@k8sop/runtime';
 
 /** A report with the values of its fields, which are not masked yet. */
-export interface DevReconcile extends ReconcileReport, Pick<ReportWithValues, 'written' | 'generation'> {
+export interface DevReconcile
+  extends ReconcileReport,
+    Pick<ReportWithValues, 'written' | 'generation' | 'creationTriggers'> {
   readonly time: string;
   readonly err?: { readonly type: string; readonly message: string; readonly stack: string | undefined };
 }

@@ -18,6 +18,10 @@ export class ValueMask {
   /** Call it for every object that the cluster stores. */
   addStored(object: KubeObject): void {
     this.#secrets.addObject(object);
+    if (object.apiVersion !== 'v1' || object.kind !== 'Secret') return;
+    const { data = {} } = object as { readonly data?: Readonly<Record<string, string>> };
+    const strings = Object.values(data).flatMap((base64) => stringsInJson(Buffer.from(base64, 'base64').toString()));
+    for (const string of strings) this.#secrets.addValue(Buffer.from(string).toString('base64'));
   }
 
   addSample(object: KubeObject): void {
@@ -51,6 +55,16 @@ export class ValueMask {
 /** A sample without a namespace is applied to `default`. */
 function idOf({ kind, namespace = 'default', name }: { kind: string; namespace?: string; name?: string }): string {
   return `${kind} ${namespace}/${name}`;
+}
+
+/** The string values of a JSON document, including those of a document inside a string. None if `text` is not JSON. */
+function stringsInJson(text: string): readonly string[] {
+  try {
+    const strings = scalarsOf(JSON.parse(text)).filter((value) => typeof value === 'string');
+    return [...strings, ...strings.flatMap(stringsInJson)];
+  } catch {
+    return [];
+  }
 }
 
 function scalarsOf(value: unknown): readonly unknown[] {
