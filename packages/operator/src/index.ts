@@ -89,6 +89,7 @@ export {
   type ReportedAction,
   type ReportedChange,
   type ReportedLoop,
+  type ReportedRead,
 } from '@k8sop/runtime';
 export type { DeployOptions } from './manifests/deploy-options.ts';
 export type {
