@@ -87,7 +87,8 @@ it('SIGSTOP: a leader that was paused for longer than its lease becomes a follow
   await frozen.logged(follows(contMs));
   await frozen.ready(over.signal);
   expect(to).not.toBe(from);
-  expect(stage.server.oracle.overlaps.filter((overlap) => !late.include(overlap.late))).toEqual([]);
+  const { overlaps } = stage.server.oracle;
+  expect(late.flagged(overlaps)).toBe(overlaps.length);
 }, 120_000);
 
 async function isStopped({ pid }: Replica): Promise<boolean> {
