@@ -25,6 +25,7 @@ const driver = await startRaftDriver({
   store,
   transport,
   stateMachine: kv,
+  timingFloor: true, // otherwise a longer `electionTimeoutMs` is ignored once the cluster has raised its timeouts
   ...nodeDefaults(),
   ...(initialMembers.length === 0 ? {} : { bootstrap: bootstrapOf(initialMembers) }),
 });
