@@ -2,15 +2,16 @@
  * A Raft replica that writes ten times a second for each WebApp while it is the leader. For the images `block` and
  * `hang`, its main thread is blocked before each write, for ten seconds or a minute. With `REPLICATE`, each reconcile
  * also writes to the replicated state. With `SECRET_DIR`, the peers use mutual TLS, and an election timeout that a busy
- * machine does not reach.
+ * machine does not reach. With `HUNG_DISK_FIFO`, no file operation finishes from SIGUSR2 until that FIFO has a writer.
  */
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { ConfigMap } from '@k8sop/builders';
 import { Action, type Context, Operator, RaftConfig, TlsConfig } from '@k8sop/operator';
 import { WebApp } from '../../../packages/operator/test/fixtures/web-app.ts';
 
-const { REPLICATE, SECRET_DIR } = process.env;
+const { HUNG_DISK_FIFO, REPLICATE, SECRET_DIR } = process.env;
 const blockMs = new Map([
   ['block', 10_000],
   ['hang', 60_000],
@@ -39,6 +40,13 @@ function secured(raft: RaftConfig, secret: string): RaftConfig {
     .heartbeat('250ms')
     .tls(TlsConfig.mtls(files, { reloadMs: 200 }));
 }
+
+/** Blocks all four threads of libuv's pool, which the Raft thread shares. Timers and the network continue. */
+function hangDisk(fifo: string): void {
+  for (let thread = 0; thread < 4; thread++) void open(fifo, 'r').then((file) => file.close());
+}
+
+if (HUNG_DISK_FIFO !== undefined) process.on('SIGUSR2', () => hangDisk(HUNG_DISK_FIFO));
 
 const raft = new RaftConfig(operatorName).serviceName(peerServiceName).host('127.0.0.1');
 

@@ -5,6 +5,7 @@ const election = 'test/paper/election.test.ts';
 const pitfalls = 'test/paper/pitfalls.test.ts';
 const membership = 'test/paper/membership.test.ts';
 const candidates = 'test/paper/competing-candidates.test.ts';
+const slowDisks = 'test/paper/slow-disks.test.ts';
 
 export const electionMutants: readonly Mutant[] = [
   {
@@ -307,13 +308,50 @@ export const electionMutants: readonly Mutant[] = [
   {
     name: 'a stalled disk keeps leadership',
     rule: 'pitfall stalled disk',
-    within: 'isDiskStalled',
-    find: '- state.inFlight.startedMs > state.timing.electionTimeoutMs',
-    replace: '< state.inFlight.startedMs',
-    test: [
-      'test/paper/replication.test.ts',
-      'transfers leadership when its disk stalls for longer than an election timeout',
-    ],
+    within: 'tickLeader',
+    find: 'shouldResignForDisk(state, storageFull)',
+    replace: 'false',
+    test: [slowDisks, 'transfers leadership after 5000 ms'],
+  },
+  {
+    name: 'a leader resigns after one slow write',
+    rule: 'pitfall stalled disk',
+    within: 'shouldResignForDisk',
+    find: '> slowDiskLimitMs',
+    replace: '> 0',
+    test: [slowDisks, 'keeps its lease during a write of 4.9 s'],
+  },
+  {
+    name: 'a leader resigns although the other disks are no faster',
+    rule: 'pitfall stalled disk',
+    within: 'shouldResignForDisk',
+    find: '&& state.commit > state.durableIndex',
+    replace: '',
+    test: [slowDisks, 'keeps its lease while the others have not committed'],
+  },
+  {
+    name: 'a leader resigns for its disk within an election timeout',
+    rule: 'pitfall stalled disk',
+    within: 'shouldResignForDisk',
+    find: 'if (!isDiskStalled(state)) return false;',
+    replace: '',
+    test: [slowDisks, 'transfers leadership after 8000 ms'],
+  },
+  {
+    name: 'the election timer runs while a vote waits for the disk',
+    rule: 'pitfall stalled disk',
+    within: 'tickFollower',
+    find: 'if (!isHardStateDurable(state)) return;',
+    replace: '',
+    test: [slowDisks, 'replaces a crashed leader, and keeps the successor'],
+  },
+  {
+    name: 'a full disk gets the time of a slow one',
+    rule: 'pitfall stalled disk',
+    within: 'shouldResignForDisk',
+    find: 'storageFull ||',
+    replace: '',
+    test: [slowDisks, 'if the disk is full'],
   },
   {
     name: 'competing candidates always retry after the same time',

@@ -2,6 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const lapses = 'test/paper/lapses.test.ts';
+const adaptive = 'test/paper/adaptive-timing.test.ts';
 const changes = 'test/paper/timing-changes.test.ts';
 
 export const stallMutants: readonly Mutant[] = [
@@ -48,7 +49,7 @@ export const stallMutants: readonly Mutant[] = [
   {
     name: 'the raise leaves no room for a heartbeat interval',
     rule: 'stalls',
-    within: 'covering',
+    within: 'covers',
     find: '+ timing.heartbeatMs',
     replace: '',
     test: [lapses, 'leave room for a stall that begins just before a heartbeat'],
@@ -76,6 +77,22 @@ export const stallMutants: readonly Mutant[] = [
     find: 'if (isLeading(state))',
     replace: 'if (false)',
     test: [lapses, 'end with a raise to the cap'],
+  },
+  {
+    name: 'the timeouts are halved while the stalls continue',
+    rule: 'stalls',
+    within: 'needsCurrentTiming',
+    find: 'covers(state, half, lateMs)',
+    replace: 'covers(state, state.timing, lateMs)',
+    test: [adaptive, 'has a timeout of 1000 ms 30 minutes after one tick'],
+  },
+  {
+    name: 'the stall of a learner keeps the timeouts up',
+    rule: 'stalls',
+    within: 'noteLateness',
+    find: '&& isVotingId(state, progress.id)',
+    replace: '',
+    test: [adaptive, 'has a timeout of 500 ms 30 minutes after one tick'],
   },
   {
     name: 'a raise outlasts a configuration of the same election timeout',

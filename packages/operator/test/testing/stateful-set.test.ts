@@ -28,6 +28,7 @@ const view = {
   voters: 3,
   promotionDue: false,
   displaced: false,
+  hasStuckWrite: false,
 } as const;
 
 /**

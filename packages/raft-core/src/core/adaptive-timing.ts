@@ -7,7 +7,8 @@
  * without a lease count as late.
  *
  * Stalls: a stall is only one late tick, but a lapse of the lease aborts all work under it. At the second lapse within
- * ten minutes, the leader doubles the timeouts as often as the gap needs.
+ * ten minutes, the leader doubles the timeouts as often as the gap needs. A stall that the halved lease would not have
+ * covered restarts the period before the halving, so the timeouts stay up while the stalls continue.
  */
 import { encodeTiming, entryTypeCode, type Timing } from '../entry.ts';
 import { clusterLapses, timeoutCapMs } from './lapses.ts';
@@ -28,6 +29,7 @@ const rules = { windowMs: 60_000, onTimeWindows: 30, minSamples: 100, latePerSam
  * whole window: later samples cannot change the result, and on very slow machines few leaders last for a minute.
  */
 export function noteLateness(state: LeaderState, progress: Progress, lateMs: number): void {
+  if (needsCurrentTiming(state, lateMs) && isVotingId(state, progress.id)) state.leading.onTimeWindows = -1;
   progress.sampleCount += 1;
   if (lateMs <= state.timing.heartbeatMs) return;
   progress.lateCount += 1;
@@ -67,9 +69,20 @@ export function coverLapses(state: LeaderState): void {
   appendTiming(state, timing);
 }
 
-/** Doubles the timing until its lease covers the gap, which may begin just before a heartbeat, or up to the cap. */
+/** True when the lease of the timing outlasts a gap, which may begin just before a heartbeat. */
+function covers(state: LeaderState, timing: Timing, gapMs: number): boolean {
+  return leaseDurationMs(state, timing.electionTimeoutMs) >= gapMs + timing.heartbeatMs;
+}
+
+/** True when the timing is raised, and its half would not have covered a tick that was this late. */
+function needsCurrentTiming(state: LeaderState, lateMs: number): boolean {
+  const half = halved(state);
+  return half !== undefined && !covers(state, half, lateMs);
+}
+
+/** Doubles the timing until its lease covers the gap, or up to the cap. */
 function covering(state: LeaderState, timing: Timing, gapMs: number): Timing {
-  if (leaseDurationMs(state, timing.electionTimeoutMs) >= gapMs + timing.heartbeatMs) return timing;
+  if (covers(state, timing, gapMs)) return timing;
   const next = doubled(timing);
   return next === undefined ? timing : covering(state, next, gapMs);
 }

@@ -10,8 +10,11 @@ import type { SnapshotRef } from '../snapshot.ts';
 import type { PersistToken } from './effect.ts';
 
 export type RaftEvent =
-  /** One tick of `tickMs` passed; never replayed after a stall. `lateMs`: how late it came (0 when on time). */
-  | { readonly type: 'tick'; readonly lateMs: number }
+  /**
+   * One tick of `tickMs` passed; never replayed after a stall. `lateMs`: how late it came (0 when on time). `storageFull`: a
+   * write waits for space, so a leader resigns after one election timeout instead of 5 s.
+   */
+  | { readonly type: 'tick'; readonly lateMs: number; readonly storageFull?: boolean }
   /** Try to become leader now; starts with a pre-vote and still honours vote promises. Ignored by non-voters. */
   | { readonly type: 'campaign' }
   /** A peer's message; `senderUuid` is attested by the transport's hello. */
@@ -74,3 +77,5 @@ export type RaftEvent =
   | { readonly type: 'snapshotFailed'; readonly peer: NodeId };
 
 export type RaftEventType = RaftEvent['type'];
+
+export type Tick = Extract<RaftEvent, { type: 'tick' }>;

@@ -7,7 +7,7 @@ import { reportLapses } from './lapses.ts';
 import { appendForeign, truncateLog } from './log-append.ts';
 import { send } from './outbox.ts';
 import { heardLeader, voteDenialMs, releasePromise } from './vote-promise.ts';
-import { isPromotable, trace, type RaftState } from './raft-state.ts';
+import { isHardStateDurable, isPromotable, trace, type RaftState } from './raft-state.ts';
 import { considerSnapshot } from './snapshot-rules.ts';
 
 /** Ticks after the vote promise expires: the successor campaigns first, other suspecting voters two ticks later. */
@@ -61,8 +61,12 @@ export function handleGoodbye(state: RaftState): void {
   if (state.successor === state.id) campaign(state, 'the leader stepped down');
 }
 
-/** One tick of a follower or candidate. */
+/**
+ * One tick of a follower or candidate. The election timer pauses while the node's term or vote waits for the disk. Otherwise,
+ * on disks slower than the election timeout, each node would begin a new term just as its vote in the last one counts.
+ */
 export function tickFollower(state: RaftState): void {
+  if (!isHardStateDurable(state)) return;
   state.electionElapsed += 1;
   if (!isPromotable(state) || voteDenialMs(state, false) > 0) return;
   const reason = dueReason(state);

@@ -3,11 +3,12 @@ import type { AppendAccepted, AppendRejected, HeartbeatResponse } from '../messa
 import { coverLapses, noteLateness, tickAdaptiveTiming } from './adaptive-timing.ts';
 import { advanceCommit } from './commit.ts';
 import { noteCaughtUp } from './conf-change.ts';
+import type { Tick } from './event.ts';
 import { readLapses } from './lapses.ts';
 import { renewLease } from './lease.ts';
 import { beginTransfer, continueTransfer, tickTransfer } from './leadership-transfer.ts';
 import { bestSuccessor } from './peers.ts';
-import { isDiskStalled } from './persistence.ts';
+import { isDiskStalled, pendingWriteMs } from './persistence.ts';
 import type { Progress } from './progress/progress.ts';
 import { jointTally } from './quorum/majority.ts';
 import type { LeaderState } from './raft-state.ts';
@@ -17,6 +18,9 @@ import { becomeFollower } from './role-change.ts';
 
 /** The responses that a leader handles. */
 export type FollowerResponse = AppendAccepted | AppendRejected | HeartbeatResponse;
+
+/** A disk that is not full may take this long for one write before its leader resigns. */
+const slowDiskLimitMs = 5_000;
 
 /** Handles a response of the current term from a member. */
 export function handleResponse(state: LeaderState, progress: Progress, message: FollowerResponse): void {
@@ -47,7 +51,7 @@ export function responseProblem(state: LeaderState, message: FollowerResponse): 
 }
 
 /** One tick of a leader. */
-export function tickLeader(state: LeaderState, lateMs: number): void {
+export function tickLeader(state: LeaderState, { lateMs, storageFull = false }: Tick): void {
   state.electionElapsed += 1;
   state.leading.heartbeatElapsed += 1 + Math.floor(lateMs / state.options.tickMs); // heartbeats follow elapsed time, even if ticks were missed
   state.leaderSeenMs = state.nowMs;
@@ -58,7 +62,7 @@ export function tickLeader(state: LeaderState, lateMs: number): void {
       return;
     }
   }
-  if (isDiskStalled(state) && state.leading.transfer === null && bestSuccessor(state) !== 0) {
+  if (shouldResignForDisk(state, storageFull) && state.leading.transfer === null && bestSuccessor(state) !== 0) {
     beginTransfer(state, 0, 'the disk stalls');
   }
   tickTransfer(state);
@@ -71,6 +75,15 @@ export function tickLeader(state: LeaderState, lateMs: number): void {
 /** A stream to the peer broke: pipelined appends may be lost. */
 export function peerLost(progress: Progress): void {
   if (progress.state === 'replicate') progress.becomeProbe();
+}
+
+/**
+ * Resigning aborts all work under the lease, and helps only if the other disks are faster. They have shown that once they
+ * have committed what this node has not stored. A full disk does not recover by waiting.
+ */
+function shouldResignForDisk(state: LeaderState, storageFull: boolean): boolean {
+  if (!isDiskStalled(state)) return false;
+  return storageFull || (pendingWriteMs(state) > slowDiskLimitMs && state.commit > state.durableIndex);
 }
 
 /** True when a majority (of both halves) was heard since the last check; starts the next period. */

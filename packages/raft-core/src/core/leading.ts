@@ -29,12 +29,12 @@ export interface Leading {
   uncommittedBytes: number;
   heartbeatElapsed: number;
 
-  /** Vote promise that this leader's messages ask for. */
-  askedPromiseMs: number;
+  /** The latest `begin + timeout` of all rounds: each round asks for a vote promise until then. */
+  promiseEndMs: number;
   round: number;
   /** By round, modulo `roundCapacity`. */
   readonly roundStartMs: Float64Array;
-  readonly roundPromiseMs: Float64Array;
+  readonly roundTimeoutMs: Float64Array;
   /** Start of the round that the lease rests on. */
   leaseFromMs: number;
   leaseUntilMs: number;
@@ -47,6 +47,7 @@ export interface Leading {
   readStates: ReadState[];
   needEntries: EntryRequest[];
   latenessTicks: number;
+  /** Whole windows since the half hour before a halving began; -1 during the window in which it restarted. */
   onTimeWindows: number;
 }
 
@@ -61,10 +62,10 @@ export function createLeading(noopIndex: LogIndex, uncommittedBytes: number): Le
     pendingConfigurationIndex: noopIndex,
     uncommittedBytes,
     heartbeatElapsed: 0,
-    askedPromiseMs: 0,
+    promiseEndMs: 0,
     round: 0,
     roundStartMs: new Float64Array(roundCapacity),
-    roundPromiseMs: new Float64Array(roundCapacity),
+    roundTimeoutMs: new Float64Array(roundCapacity),
     leaseFromMs: 0,
     leaseUntilMs: 0,
     publishedLeaseMs: 0,

@@ -2,30 +2,43 @@
  * Lease rounds: how a leader knows until when no other leader can exist (docs/concepts/leases.md).
  *
  * Every heartbeat and append carries a round number; responses echo it. The leader records when each round began, on
- * its own clock, and the vote promise that it asked for. The newest round that a quorum of voters acknowledged (both
+ * its own clock, and the election timeout at that time. The newest round that a quorum of voters acknowledged (both
  * halves when joint, learners never) gives
  *
- *     validUntil = begin + promise · (1 − ρ) / (1 + ρ) − margin
+ *     validUntil = begin + timeout · (1 − ρ) / (1 + ρ) − margin
  *
  * where ρ bounds each clock's rate error. Times of different machines are never compared: only round numbers are sent.
+ *
+ * A voter that acknowledges a round counts for all earlier rounds, also for those that it never received or that began
+ * before it was a voter. So each round must ask for a vote promise that outlasts the lease of every earlier round, even
+ * if the timeout has become shorter since. It asks for the time until `end`, the latest `begin + timeout` of the term.
+ * Rounds without an acknowledgement count too, because one may still arrive.
+ *
+ * That is enough: a round that begins d after one of timeout T asks for at least T − d. A voter receives it later, never
+ * shortens a vote promise, and so denies votes for at least (T − d) / (1 + ρ) of real time. The earlier round's lease
+ * has at most T / (1 + ρ) − d / (1 − ρ) of real time left, which is no more.
+ *
+ * A lease rests on its round's timeout, not on the vote promise that the round asked for. That vote promise is rounded
+ * up, so it may reach beyond `end`, which is all that later rounds cover.
  */
 import type { NodeId } from '../ids.ts';
 import { roundCapacity } from './leading.ts';
 import { jointValue } from './quorum/majority.ts';
 import { isLeading, trace, type LeaderState, type RaftState } from './raft-state.ts';
 
-/**
- * Begins a new round now and returns its number. The vote promise that a leader asks for grows with the timing and
- * never shrinks: a voter that acknowledges a round counts for all earlier ones, and has promised at least what those
- * asked for. Shorter timing therefore shortens vote promises from the next election on.
- */
+/** Begins a new round now and returns its number. */
 export function beginRound(state: LeaderState): number {
-  state.leading.askedPromiseMs = Math.max(state.leading.askedPromiseMs, state.timing.electionTimeoutMs);
-  state.leading.round += 1;
-  const at = state.leading.round % roundCapacity;
-  state.leading.roundStartMs[at] = state.nowMs;
-  state.leading.roundPromiseMs[at] = state.leading.askedPromiseMs;
-  return state.leading.round;
+  const { leading, nowMs } = state;
+  const timeoutMs = state.timing.electionTimeoutMs;
+  // `now + timeout − now` can exceed the timeout by a rounding error, and followers would have to store the longer promise.
+  const earlierMs = Math.min(state.askedPromiseMs, Math.ceil(leading.promiseEndMs - nowMs));
+  state.askedPromiseMs = Math.max(timeoutMs, earlierMs);
+  leading.promiseEndMs = Math.max(leading.promiseEndMs, nowMs + timeoutMs);
+  leading.round += 1;
+  const at = leading.round % roundCapacity;
+  leading.roundStartMs[at] = nowMs;
+  leading.roundTimeoutMs[at] = timeoutMs;
+  return leading.round;
 }
 
 /** The round for an append: a new one once per millisecond, so that the recorded rounds span seconds. */
@@ -50,7 +63,7 @@ export function renewLease(state: LeaderState): void {
   const round = quorumRound(state);
   if (round === 0 || round <= state.leading.round - roundCapacity) return;
   const at = round % roundCapacity;
-  const heldMs = leaseDurationMs(state, state.leading.roundPromiseMs[at] as number);
+  const heldMs = leaseDurationMs(state, state.leading.roundTimeoutMs[at] as number);
   state.leading.leaseFromMs = state.leading.roundStartMs[at] as number;
   state.leading.leaseUntilMs = Math.max(
     state.leading.leaseUntilMs,

@@ -52,9 +52,14 @@ export function handlePersisted(state: RaftState): void {
   state.durableIndex = Math.max(state.durableIndex, inFlight.token.lastIndex);
 }
 
+/** How long the disk has been busy with the part in flight; 0 without one. */
+export function pendingWriteMs(state: RaftState): number {
+  return state.inFlight === null ? 0 : state.nowMs - state.inFlight.startedMs;
+}
+
 /** True when the disk has been busy with one part for longer than an election timeout. */
 export function isDiskStalled(state: RaftState): boolean {
-  return state.inFlight !== null && state.nowMs - state.inFlight.startedMs > state.timing.electionTimeoutMs;
+  return pendingWriteMs(state) > state.timing.electionTimeoutMs;
 }
 
 function drainInstall(state: RaftState, out: Effects): void {

@@ -107,6 +107,8 @@ export interface RaftState {
   promiseUntilMs: number;
   ownLeaseUntilMs: number;
   startupDenialUntilMs: number;
+  /** The vote promise that the leader's last round asked for, as far as this node knows; 0 before any. */
+  askedPromiseMs: number;
   /** The leader's connection broke. */
   suspect: boolean;
   ticksPastPromise: number;
@@ -186,6 +188,7 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
     promiseUntilMs: 0,
     ownLeaseUntilMs: 0,
     startupDenialUntilMs: stored.hardState.term > 0 ? options.nowMs + promiseMs : 0,
+    askedPromiseMs: 0,
     suspect: false,
     ticksPastPromise: 0,
     successor: 0,

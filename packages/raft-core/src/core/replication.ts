@@ -31,7 +31,7 @@ export function replicateToAll(state: LeaderState): void {
 export function sendHeartbeats(state: LeaderState): void {
   const round = beginRound(state);
   const successor = bestSuccessor(state);
-  const promiseMs = state.leading.askedPromiseMs;
+  const promiseMs = state.askedPromiseMs;
   announceReads(state, round);
   for (const progress of state.leading.progress.values()) {
     if (progress.id === state.id) continue;
@@ -128,7 +128,7 @@ function sendAppend(state: LeaderState, progress: Progress, entries: readonly En
     entries,
     commit: state.commit,
     round: currentRound(state),
-    promiseMs: state.leading.askedPromiseMs,
+    promiseMs: state.askedPromiseMs,
   });
   if (progress.state === 'probe') {
     progress.probeSent = true;
@@ -166,7 +166,7 @@ function offerSnapshot(state: LeaderState, progress: Progress): void {
     term,
     snapshot,
     round,
-    promiseMs: state.leading.askedPromiseMs,
+    promiseMs: state.askedPromiseMs,
   });
 }
 

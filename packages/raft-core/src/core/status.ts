@@ -4,6 +4,7 @@ import type { Timing } from '../entry.ts';
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import { isCaughtUp } from './conf-change.ts';
 import { isRevoked } from './lease.ts';
+import { pendingWriteMs } from './persistence.ts';
 import type { Progress, ProgressState } from './progress/progress.ts';
 import { voteDenialMs } from './vote-promise.ts';
 import type { RaftState } from './raft-state.ts';
@@ -53,6 +54,8 @@ export interface RaftStatus {
   readonly lastTerm: Term;
   readonly durableTerm: Term;
   readonly durableIndex: LogIndex;
+  /** Milliseconds for which the current write of the log or the hard state has been pending; 0: none. Always set. */
+  readonly pendingWriteMs?: number;
   readonly snapshotIndex: LogIndex;
   /** First entry storage can still read. */
   readonly storeFirst: LogIndex;
@@ -62,6 +65,11 @@ export interface RaftStatus {
   readonly timing: Timing;
   /** True while a timing entry or snapshot replaces the configured timing. */
   readonly timingChanged: boolean;
+  /**
+   * The vote promise that the leader asked for last, in milliseconds; 0 before any. After the election timeout was
+   * shortened, it falls to that timeout within the earlier one. Always set.
+   */
+  readonly votePromiseMs?: number;
   /** Milliseconds for which votes are denied. */
   readonly promiseLeftMs: number;
   /** Expiry of the lease on this node's clock; 0: none. */
@@ -95,6 +103,7 @@ export function statusOf(state: RaftState): RaftStatus {
     lastTerm: log.lastTerm,
     durableTerm: state.durable.term,
     durableIndex: state.durableIndex,
+    pendingWriteMs: pendingWriteMs(state),
     snapshotIndex: state.snapshot?.index ?? 0,
     storeFirst: state.storeFirst,
     installing: state.installing !== null,
@@ -102,6 +111,7 @@ export function statusOf(state: RaftState): RaftStatus {
     configurationIndex: state.configurationIndex,
     timing: state.timing,
     timingChanged: state.timingChanged,
+    votePromiseMs: state.askedPromiseMs,
     promiseLeftMs: voteDenialMs(state, false),
     leaseUntilMs: leading?.publishedLeaseMs ?? 0,
     revoked: isRevoked(state),

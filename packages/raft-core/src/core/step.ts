@@ -6,7 +6,7 @@ import { advanceCommit } from './commit.ts';
 import { leaveJointWhenDue, proposeChange } from './conf-change.ts';
 import { campaign, countOwnVote } from './election.ts';
 import type { PersistToken } from './effect.ts';
-import type { RaftEvent } from './event.ts';
+import type { RaftEvent, Tick } from './event.ts';
 import { tickFollower } from './follower.ts';
 import { closeLapse, openLapse } from './lapses.ts';
 import { renewLease } from './lease.ts';
@@ -33,7 +33,7 @@ export function step(state: RaftState, event: RaftEvent): void {
 function dispatchEvent(state: RaftState, event: RaftEvent): void {
   switch (event.type) {
     case 'tick':
-      tick(state, event.lateMs);
+      tick(state, event);
       break;
     case 'campaign':
       campaign(state, 'on request');
@@ -121,10 +121,11 @@ function rejectIf(problem: string | undefined, what: string): void {
   if (problem !== undefined) throw new RaftError('RAFT_INVALID_INPUT', `${what} rejected: ${problem}`);
 }
 
-function tick(state: RaftState, lateMs: number): void {
+function tick(state: RaftState, event: Tick): void {
+  const { lateMs } = event;
   rejectIf(lateMs >= 0 ? undefined : `lateness of ${lateMs} ms`, 'tick');
   state.lateMs = Math.max(state.lateMs, lateMs);
-  if (isLeading(state)) tickLeader(state, lateMs);
+  if (isLeading(state)) tickLeader(state, event);
   else tickFollower(state);
   leaveJointWhenDue(state);
 }

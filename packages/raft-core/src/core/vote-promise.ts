@@ -45,6 +45,7 @@ export function heardLeader(state: RaftState, leaderId: NodeId, promiseMs: numbe
   state.suspect = false;
   state.ticksPastPromise = 0;
   state.retryAtMs = 0;
+  state.askedPromiseMs = promiseMs;
   state.promiseUntilMs = Math.max(state.promiseUntilMs, state.nowMs + promiseMs);
   if (promiseMs > state.promiseMs) state.promiseMs = promiseMs;
 }

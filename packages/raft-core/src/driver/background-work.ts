@@ -5,6 +5,8 @@
 
 export interface BackgroundOptions {
   readonly isStopped: () => boolean;
+  /** Called after each write, before the next one begins. */
+  readonly onWritten: () => void;
   /** Receives the error of any work that fails. */
   readonly onFailure: (error: unknown) => void;
 }
@@ -21,7 +23,7 @@ export class BackgroundWork {
   /** Begins after all writes before it, unless the node has stopped by then. */
   write(work: () => Promise<void>): void {
     const next = this.#writes.then(() => (this.#options.isStopped() ? undefined : work()));
-    this.#writes = next.catch(() => {});
+    this.#writes = next.then(this.#options.onWritten, this.#options.onWritten);
     this.track(next);
   }
 

@@ -22,6 +22,7 @@ import type { ApplyLoop } from './apply-loop.ts';
 import { BackgroundWork } from './background-work.ts';
 import { cancellable } from './cancellable.ts';
 import { ChangeTracker } from './change-tracker.ts';
+import { DiskWatch } from './disk-watch.ts';
 import type { DriverLoop } from './driver-loop.ts';
 import type { DriverLimits, RaftDriverOptions } from './driver-options.ts';
 import { KnownPeers } from './known-peers.ts';
@@ -60,6 +61,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   readonly closed: Promise<void>;
   readonly #limits: DriverLimits;
   readonly #changes = new ChangeTracker();
+  readonly #disk = new DiskWatch();
   readonly #applyLoop: ApplyLoop;
   readonly #admission: PeerAdmission;
   readonly #background: BackgroundWork;
@@ -93,6 +95,9 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     this.peers = new KnownPeers(options.id, this.options.transport);
     this.#background = new BackgroundWork({
       isStopped: () => this.#stopped,
+      onWritten: () => {
+        this.#disk.isFull = false;
+      },
       onFailure: (error) => this.#fail(error),
     });
     this.cluster = new OwnCluster({ loop: this, background: this.#background, identity: stored.identity });
@@ -211,9 +216,12 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   }
 
   #tick(lateMs: number): void {
+    const nowMs = this.options.clock.nowMs();
     if (lateMs > this.core.timing.heartbeatMs) this.trace({ type: 'lateTick', lateMs });
-    this.proposals.expire(this.options.clock.nowMs(), this.#ledTerm);
-    this.input({ type: 'tick', lateMs });
+    const pendingMs = this.#disk.tick({ nowMs, lateMs });
+    if (pendingMs !== undefined) this.trace({ type: 'slowWrite', pendingMs });
+    this.proposals.expire(nowMs, this.#ledTerm);
+    this.input({ type: 'tick', lateMs, storageFull: this.#disk.isFull });
     if (this.snapshots.isRequested && !this.#applying && !this.#stopped) this.snapshots.makeWhenDue();
     this.#nextTick?.resolve();
     this.#nextTick = undefined;
@@ -301,8 +309,10 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     const messages = effects.sendAfterPersist;
     const token = effects.persistToken;
     const startedMs = clock.nowMs();
+    this.#disk.partBegan(startedMs);
     this.#background.write(async () => {
       await persist(part, store, this.retrying());
+      this.#disk.partStored();
       if (this.#stopped || token === null) return;
       this.trace({
         type: 'persisted',
@@ -422,6 +432,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
 
   retrying(): RetryOptions {
     const onRetry = async (error: Error, delayMs: number): Promise<void> => {
+      this.#disk.isFull = true;
       this.trace({ type: 'storageRetry', reason: error.message, delayMs });
       this.options.onStorageFull?.(error);
       await this.snapshots.compact();

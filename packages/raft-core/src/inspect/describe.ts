@@ -110,6 +110,7 @@ export function describeTrace(event: CoreTrace | DriverTrace): string {
     case 'started':
     case 'stopped':
     case 'lateTick':
+    case 'slowWrite':
     case 'storageRetry':
     case 'persisted':
     case 'snapshotCreated':
@@ -127,6 +128,8 @@ function describeDriverTrace(event: DriverTrace): string {
       return `stops: ${event.reason}`;
     case 'lateTick':
       return `tick ${ms(event.lateMs)} late`;
+    case 'slowWrite':
+      return `a write is pending for ${ms(event.pendingMs)}`;
     case 'storageRetry':
       return `storage retries in ${ms(event.delayMs)}: ${event.reason}`;
     case 'persisted':

@@ -7,6 +7,8 @@ export type DriverTrace =
   | { readonly type: 'started'; readonly uuid: string; readonly lastIndex: LogIndex; readonly commit: LogIndex }
   | { readonly type: 'stopped'; readonly reason: string }
   | { readonly type: 'lateTick'; readonly lateMs: number }
+  /** A write has been pending for over 1 s. Traced at most once a minute. */
+  | { readonly type: 'slowWrite'; readonly pendingMs: number }
   | { readonly type: 'storageRetry'; readonly reason: string; readonly delayMs: number }
   | { readonly type: 'persisted'; readonly lastIndex: LogIndex; readonly entryCount: number; readonly tookMs: number }
   | { readonly type: 'snapshotCreated'; readonly index: LogIndex; readonly sizeBytes: number; readonly tookMs: number }

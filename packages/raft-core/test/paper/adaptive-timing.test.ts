@@ -95,6 +95,28 @@ describe('adaptive timing', () => {
     expect(timings(script)).toEqual([500, 500, 500]);
   });
 
+  // Half of 1,000 ms gives a lease of 437 ms, and a stall may begin 100 ms after a heartbeat.
+  it.each([
+    { who: 'the leader', id: 1, lateMs: 340, timeoutMs: 1000 },
+    { who: 'a follower', id: 3, lateMs: 340, timeoutMs: 1000 },
+    { who: 'a follower', id: 3, lateMs: 330, timeoutMs: 500 },
+    { who: 'a learner', id: 4, lateMs: 340, timeoutMs: 500 },
+  ])(
+    'has a timeout of $timeoutMs ms 30 minutes after one tick of $who was $lateMs ms late',
+    (given) => {
+      const script = settled(new ScriptedCluster({ voters: [1, 2, 3], learners: [4], core }));
+      script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 200 });
+      script.settle();
+      minute(script, 0, ticksPerMinute / 2);
+      script.step(given.id, { type: 'tick', lateMs: given.lateMs });
+      minutes(script, 30);
+      expect(script.status(1).timing.electionTimeoutMs).toBe(given.timeoutMs);
+      minutes(script, 1);
+      expect(script.status(1).timing.electionTimeoutMs).toBe(500);
+    },
+    60_000,
+  );
+
   it('doubles up to one second', { timeout: 60_000 }, () => {
     const script = cluster();
     for (const lateMs of [110, 210, 300, 300, 0]) minute(script, lateMs);

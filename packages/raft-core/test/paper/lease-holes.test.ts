@@ -450,23 +450,39 @@ describe('vote promises of several lengths', () => {
     }
   });
 
-  it('shorter timing shortens vote promises from the next election on', () => {
+  it('shorter timing shortens vote promises as the longer ones run out, acknowledged or not', () => {
     const script = cluster();
-    const asks = (leader: number): number | undefined => {
-      script.tick(3, [leader]);
-      script.process(leader);
-      return inFlightOfType(script, 'heartbeat').findLast(({ from }) => from === leader)?.promiseMs;
+    const asksAfter = (ms: number): number | undefined => {
+      script.advance(ms - 30);
+      script.tick(3, [1]);
+      script.process(1);
+      return inFlightOfType(script, 'heartbeat').at(-1)?.promiseMs;
     };
     script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 30 });
-    script.settle();
-    expect(asks(1)).toBe(1000);
+    script.settle(({ type }) => type === 'heartbeat');
     script.proposeTiming(1, { electionTimeoutMs: 200, heartbeatMs: 30 });
+    script.settle(({ type }) => type === 'heartbeat');
+    expect([30.5, 470, 400].map(asksAfter)).toEqual([970, 500, 200]);
+  });
+
+  it('a lease rests on the election timeout of its round, not on the longer vote promise that the round asked for', () => {
+    const script = cluster();
+    script.proposeTiming(1, { electionTimeoutMs: 1000, heartbeatMs: 30 });
     script.settle();
-    expect([script.status(1).timing.electionTimeoutMs, asks(1)]).toEqual([200, 1000]);
-    script.transfer(1, 2);
-    script.step(1, { type: 'reconcilerStopped', term: 2 });
+    script.proposeTiming(1, { electionTimeoutMs: 150, heartbeatMs: 30 });
     script.settle();
-    expect([script.leader, asks(2)]).toEqual([2, 200]);
+    const endMs = leaseEndMs(script);
+    script.run(60);
+    expect(leaseEndMs(script)).toBe(endMs);
+  });
+
+  it('rounding never asks for more than the election timeout, which every follower would have to store', () => {
+    const script = cluster();
+    for (let round = 0; round < 200; round++) {
+      script.advance(0.1);
+      script.run(3);
+    }
+    expect(script.nodes.map(({ hardState }) => hardState.promiseMs)).toEqual([150, 150, 150]);
   });
 
   it('a response that arrives after timing was raised counts for what its round asked for', () => {

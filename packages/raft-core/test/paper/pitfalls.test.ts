@@ -850,7 +850,7 @@ describe('id 0 treated as none', () => {
 });
 
 describe('wedged main, stalled disk keep leadership', () => {
-  it('a leader whose disk stalls transfers leadership within three timeouts', () => {
+  it('a leader whose disk stalls transfers leadership within 5 s and two timeouts', () => {
     const script = led();
     script.propose(1, Uint8Array.of(1));
     script.process(1);
@@ -866,6 +866,6 @@ describe('wedged main, stalled disk keep leadership', () => {
       },
     );
     expect(ended).toBe(true);
-    expect(script.nowMs - startMs).toBeLessThanOrEqual(450);
+    expect(script.nowMs - startMs).toBeLessThanOrEqual(5_300);
   });
 });

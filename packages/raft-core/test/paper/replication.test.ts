@@ -204,22 +204,6 @@ describe('replication (Raft §5.3)', () => {
     script.propose(1, new Uint8Array(20));
     expect(script.status(1).uncommittedBytes).toBe(20);
   });
-
-  it('transfers leadership when its disk stalls for longer than an election timeout', () => {
-    const script = cluster();
-    script.run(6);
-    script.propose(1, bytes(1));
-    script.process(1);
-    for (let i = 0; i < 60; i++) {
-      script.tick();
-      for (const id of [1, 2, 3]) while (script.process(id));
-      for (const id of [2, 3]) script.persist(id);
-      for (const id of [1, 2, 3]) script.apply(id);
-      script.deliver();
-    }
-    expect(script.leader).not.toBe(1);
-    expect(script.node(1).revoked).toContain(2);
-  });
 });
 
 describe('reads', () => {

@@ -33,6 +33,27 @@ describe('a change of the timing', () => {
       expect(script.status(1)).toMatchObject({ role: 'leader', term, timing });
     }
   });
+
+  it.each([1, 2, 3, 4])(
+    'sets the vote promise and the failover once the earlier timeout has passed, seed %i',
+    (seed) => {
+      const random = new Prng(seed, 1);
+      const script = settled(new ScriptedCluster({ voters: [1, 2, 3], core: { seed } }));
+      const longer = { electionTimeoutMs: 600 + 10 * random.below(100), heartbeatMs: 120 };
+      script.proposeTiming(1, longer);
+      script.run(1 + random.below(50));
+      script.proposeTiming(1, initial);
+      script.run(10);
+      expect(script.status(2).votePromiseMs).toBeGreaterThan(400);
+      script.run(longer.electionTimeoutMs / 10);
+      expect(script.nodes.map(({ id }) => script.status(id).votePromiseMs)).toEqual([150, 150, 150]);
+      for (let tick = 0; tick < 20; tick++) {
+        script.tick(1, [2, 3]);
+        script.settle(({ to }) => to === 1);
+      }
+      expect([2, 3]).toContain(script.leader);
+    },
+  );
 });
 
 describe('timingFloor', () => {

@@ -23,7 +23,7 @@ async function traceHash(run: Run, seed: number, ticks: number): Promise<string>
 describe('simulation of bare cores', () => {
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overCores, 7, 1000)).toBe(
-      '4c47f921b73cd7fb9c3d544b7ab991b044067e19ca8c8139333db57e86847a0c',
+      '59f02d9c921fb79fea3d48fdf6df838c9df7c8f1b99b0a05c0e560e37ccef5d8',
     );
   });
 
@@ -35,7 +35,7 @@ describe('simulation of bare cores', () => {
 describe('simulation of drivers', () => {
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overDrivers, 7, 1000)).toBe(
-      'ad1f5d49cd7079dc6baa120e444c327616c1250a07f208278997c22f4291984d',
+      '750e1930f6dd4db47d6e2bac5f4d5b3145edf079fb2c1ed4b6a6b665c08c90e0',
     );
   });
 });

@@ -137,13 +137,14 @@ class SimulationRun {
   /** Yields how far real time must run before it continues. @throws `SimulationFailure` */
   *phases(): Generator<number, void, void> {
     const { world } = this;
-    const nemesis = new Nemesis(world);
+    const faultyMs = this.#options.ticks * 10;
+    const nemesis = new Nemesis(world, faultyMs);
     const administrator = new Administrator(world);
     for (const node of world.nodes) node.start();
     for (const client of this.#clients) client.start();
     nemesis.start();
     administrator.start();
-    yield this.#options.ticks * 10;
+    yield faultyMs;
     nemesis.stop();
     yield* new Recovery(world, this.#clients, administrator).watch();
   }

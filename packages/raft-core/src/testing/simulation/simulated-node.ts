@@ -30,7 +30,9 @@ export class SimulatedNode {
   /** Counts processes; callbacks of a dead one are void. */
   epoch = 0;
   paused = false;
+  /** Until then each sync takes `stalledSyncMs` longer, but is not delayed beyond that time. */
   stallUntilMs = 0;
+  stalledSyncMs = 0;
   /** A clean shutdown is in progress. */
   stopping = false;
   readonly #newProcess: (node: SimulatedNode) => SimulatedProcess;
@@ -79,7 +81,7 @@ export class SimulatedNode {
   /** How long the next sync takes. */
   get syncDelayMs(): number {
     const { profile, random, nowMs } = this.world;
-    const stallMs = Math.max(0, this.stallUntilMs - nowMs);
+    const stallMs = Math.min(this.stalledSyncMs, Math.max(0, this.stallUntilMs - nowMs));
     return stallMs + (profile.syncMs === 0 ? 0 : random.below(profile.syncMs + 1));
   }
 

@@ -143,6 +143,8 @@ class RaftElection implements OpenElection {
       },
       view: (view, changes) => this.#seen(view, changes),
       lapse: (event) => this.#reportLapse(event),
+      slowWrite: (pendingMs) =>
+        this.#logger.warn('raft: a write to the disk is slow', { directory: this.#settings.dataDir, pendingMs }),
       problem: (message) => this.#warn(message),
       certificates: ({ certExpiresAtMs, caExpiresAtMs }) => {
         this.#expiry.set(certExpiresAtMs / 1000, { file: 'cert' });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeView } from '../protocol/raft-thread-protocol.ts';
-import { raftReadiness, type ReadinessFacts } from './raft-readiness.ts';
+import { raftHealth, raftReadiness, type ReadinessFacts } from './raft-readiness.ts';
 import type { ReplicaSet } from './wanted-replicas.ts';
 
 const voter: NodeView = {
@@ -12,6 +12,7 @@ const voter: NodeView = {
   voters: 3,
   promotionDue: false,
   displaced: false,
+  hasStuckWrite: false,
 };
 const leaderless: NodeView = { ...voter, leaderId: 0 };
 const empty: NodeView = { ...leaderless, member: 'none', voters: 0, caughtUp: false };
@@ -62,6 +63,13 @@ describe('in a cluster that has had all its voters', () => {
   it('a partitioned pod is unready, with its log or with an empty disk', () => {
     expect(ready([leaderless, voter, voter], { wasReady: true })).toEqual([false, true, true]);
     expect(ready([empty, voter, voter])).toEqual([false, true, true]);
+  });
+
+  it('a pod with a stuck write is unready and names the disk, unless it leads', () => {
+    const stuck = { ...voter, hasStuckWrite: true };
+    expect(ready([stuck, voter, voter], { wasReady: true })).toEqual([false, true, true]);
+    expect(ready([stuck, { ...stuck, role: 'leader' }, stuck], { wasReady: true })).toEqual([false, true, false]);
+    expect(raftHealth({ ...stuck, leaderId: 0 }, 'searching').detail).toContain('the disk is hung or full');
   });
 
   it('the last pod stays ready while the voter of a lost disk is replaced', () => {

@@ -8,7 +8,7 @@
  */
 import type { CheckResult } from '@k8sop/runtime';
 import type { Outlook } from '../bootstrap/node-lifecycle.ts';
-import type { NodeView } from '../protocol/raft-thread-protocol.ts';
+import { type NodeView, stuckWriteMs } from '../protocol/raft-thread-protocol.ts';
 import { voterTarget } from '../raft-thread/membership-plan.ts';
 import { type ReplicaSet, wants } from './wanted-replicas.ts';
 
@@ -38,9 +38,18 @@ export function startHoldMs(set: ReplicaSet | undefined): number {
   return set === undefined || set.waits || set.replicas < 2 ? 0 : Math.max(0, longestHoldMs - set.minReadyMs);
 }
 
-/** A leader is known, and the replica has caught up in the role that it is meant for. */
+/**
+ * A leader is known, and the replica has caught up in the role that it is meant for. With a stuck write it can neither vote nor
+ * acknowledge. A leader stays healthy then: all disks may be slow, and the webhooks need a server.
+ */
 export function raftHealth(view: NodeView | undefined, doing: string): CheckResult {
   if (view === undefined || view.member === 'none') return { ok: false, detail: doing };
+  if (view.hasStuckWrite && view.role !== 'leader') {
+    return {
+      ok: false,
+      detail: `the disk is hung or full: a write has been pending for over ${stuckWriteMs / 1_000} s`,
+    };
+  }
   if (view.leaderId === 0) return { ok: false, detail: `no leader in term ${view.term}: ${doing}` };
   if (view.displaced) return { ok: false, detail: 'stopped writing: the membership ConfigMap named another cluster' };
   if (!view.caughtUp) return { ok: false, detail: 'catching up with the leader' };

@@ -10,6 +10,7 @@ const listener: RaftThreadListener = {
   revoke: () => {},
   view: () => {},
   lapse: () => {},
+  slowWrite: () => {},
   problem: () => {},
   certificates: () => {},
   record: async () => undefined,

@@ -35,6 +35,8 @@ export interface RaftThreadListener {
   revoke(term: number): void;
   view(view: NodeView, changes: readonly RoleChange[]): void;
   lapse(event: LapseEvent): void;
+  /** A write has been pending for over a second. Called at most once a minute. */
+  slowWrite(pendingMs: number): void;
   problem(message: string): void;
   certificates(expiry: CertificateExpiry): void;
   /** Changes the membership ConfigMap; rejects when it cannot be done now. */
@@ -210,6 +212,8 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
       case 'lapse':
       case 'timingRaised':
         return this.#listener.lapse(message);
+      case 'slowWrite':
+        return this.#listener.slowWrite(message.pendingMs);
       case 'problem':
         return this.#listener.problem(message.message);
       case 'certificates':

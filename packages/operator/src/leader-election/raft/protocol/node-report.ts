@@ -34,6 +34,8 @@ export interface NodeReport {
   readonly snapshotIndex: number;
   readonly electionTimeoutMs: number;
   readonly heartbeatMs: number;
+  /** The vote promise that the leader asked for last; a failover waits for it. 0 before any. Earlier releases omit it. */
+  readonly votePromiseMs?: number;
   readonly members: readonly MemberReport[];
 }
 
@@ -66,6 +68,7 @@ export function nodeReport(
     snapshotIndex,
     electionTimeoutMs: timing.electionTimeoutMs,
     heartbeatMs: timing.heartbeatMs,
+    votePromiseMs: status.votePromiseMs ?? 0,
     members: membersOf(status),
   };
 }

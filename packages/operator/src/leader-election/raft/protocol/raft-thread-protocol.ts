@@ -22,6 +22,9 @@ export interface PlainError {
   readonly message: string;
 }
 
+/** A replica that does not lead is unready while one write has been pending for this long. */
+export const stuckWriteMs = 5_000;
+
 /** A node as others see it, for readiness and logs. */
 export interface NodeView {
   readonly role: Role;
@@ -36,6 +39,8 @@ export interface NodeView {
   readonly promotionDue: boolean;
   /** It leads, and does not write, because the membership ConfigMap names another cluster that may be alive. */
   readonly displaced: boolean;
+  /** One write has been pending for `stuckWriteMs`. */
+  readonly hasStuckWrite: boolean;
 }
 
 /** One step of an election, as this node took it. */
@@ -64,6 +69,7 @@ export type ToMain =
   /** `changes`: since the last view. */
   | { readonly type: 'view'; readonly view: NodeView; readonly changes: readonly RoleChange[] }
   | LapseEvent
+  | { readonly type: 'slowWrite'; readonly pendingMs: number }
   | { readonly type: 'problem'; readonly message: string }
   | { readonly type: 'certificates'; readonly expiry: CertificateExpiry }
   | { readonly type: 'record'; readonly request: number; readonly change: VotersChange }

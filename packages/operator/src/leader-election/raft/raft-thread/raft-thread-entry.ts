@@ -14,6 +14,7 @@ import {
   type NodeView,
   plainError,
   type RoleChange,
+  stuckWriteMs,
   type ThreadData,
   type ThreadRequest,
   type ToMain,
@@ -74,6 +75,7 @@ async function openNode(): Promise<RaftNode> {
       failed: (error) => post({ type: 'fatal', error: plainError(error) }),
       trace: (event) => {
         if (event.type === 'lapse' || event.type === 'timingRaised') post(event);
+        if (event.type === 'slowWrite') post({ type: 'slowWrite', pendingMs: Math.round(event.pendingMs) });
       },
       record: recordVoters,
       stopping: stopping.signal,
@@ -239,7 +241,8 @@ function viewOf(status: RaftStatus): NodeView {
   const displaced = role === 'leader' && node.displaced;
   const voters = Math.min(configuration.voters.length, configuration.outgoing.length || Number.POSITIVE_INFINITY);
   const caughtUp = commit > 0 && commit - applied < 64;
-  return { role, term, leaderId, caughtUp, member, voters, promotionDue, displaced };
+  const hasStuckWrite = (status.pendingWriteMs ?? 0) >= stuckWriteMs;
+  return { role, term, leaderId, caughtUp, member, voters, promotionDue, displaced, hasStuckWrite };
 }
 
 async function shutDown(): Promise<void> {
