@@ -481,6 +481,8 @@ describe('vote promises of several lengths', () => {
     for (let round = 0; round < 200; round++) {
       script.advance(0.1);
       script.run(3);
+      script.step(1, { type: 'tick', lateMs: 20 }); // a second round at the same time
+      script.settle();
     }
     expect(script.nodes.map(({ hardState }) => hardState.promiseMs)).toEqual([150, 150, 150]);
   });
