@@ -65,7 +65,7 @@ function guard(method: Method, name: string, needed: number): Method {
     try {
       return method.apply(this, args);
     } catch (error) {
-      if (error instanceof ArgumentError) throw new ArgumentError(`.${name}()`, error.reason);
+      if (isArgumentError(error)) throw new ArgumentError(`.${name}()`, error.reason);
       if (isBuilderError(error)) throw error;
       const shown = args.map((argument) => show(argument)).join(', ');
       throw refusal(`.${name}()`, `cannot use (${shown}); ${advice}`);
@@ -86,7 +86,7 @@ export function attempt<T>(call: string, build: () => T): T {
   try {
     return build();
   } catch (error) {
-    if (error instanceof ArgumentError) throw new ArgumentError(call, error.reason);
+    if (isArgumentError(error)) throw new ArgumentError(call, error.reason);
     if (isBuilderError(error)) throw error;
     throw refusal(call, `cannot use these arguments: ${(error as Error).message}; ${advice}`);
   }
@@ -120,6 +120,11 @@ export class ArgumentError extends BuilderError {
     super(subject, [{ code: 'TYPE', path: '', message: reason }]);
     this.reason = reason;
   }
+}
+
+/** Also true for the error of another installed copy of this package. */
+function isArgumentError(error: unknown): error is ArgumentError {
+  return isBuilderError(error) && 'reason' in error;
 }
 
 /** An error about one call. */

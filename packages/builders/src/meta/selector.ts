@@ -1,6 +1,7 @@
 /** Label selectors: equality and set-based requirements, ANDed. */
 import type { V1LabelSelector, V1LabelSelectorRequirement } from '../gen/meta/v1.ts';
 import { attempt, guardCalls, type GuardedCalls, listOf } from '../guard-calls.ts';
+import { hasMethod } from '../has-method.ts';
 import { canonical } from '../render/canonical.ts';
 import { recordOf, type StringEntries } from './string-map.ts';
 
@@ -69,7 +70,7 @@ export class Selector {
 export function selectorOf<S extends SelectorLike | undefined>(selector: S): V1LabelSelector | Extract<S, undefined>;
 export function selectorOf(selector: SelectorLike | undefined): V1LabelSelector | undefined {
   if (selector === undefined) return undefined;
-  if (selector instanceof Selector) return selector.toJSON();
+  if (hasMethod<Selector>(selector, 'matchExpression')) return selector.toJSON();
   if (isPlainSelector(selector)) return withoutEmpty(selector);
   const labels = recordOf(selector);
   return Object.keys(labels).length === 0 ? {} : { matchLabels: labels };

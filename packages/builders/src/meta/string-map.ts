@@ -1,5 +1,6 @@
 /** The immutable map of strings behind labels and annotations. */
 import { ArgumentError, guardCalls, type GuardedCalls, show } from '../guard-calls.ts';
+import { hasMethod } from '../has-method.ts';
 import { isObject } from '../is-object.ts';
 
 /** A map of strings as an argument: a builder or a plain record. */
@@ -44,7 +45,7 @@ export abstract class StringMap {
 /** The entries as a fresh plain record. */
 export function recordOf(entries: StringEntries | undefined): Record<string, string> {
   if (entries === undefined) return {};
-  if (entries instanceof StringMap) return entries.toRecord();
+  if (hasMethod<StringMap>(entries, 'toRecord')) return entries.toRecord();
   if (isObject(entries)) return { ...entries };
   throw new ArgumentError('labels and annotations', `${show(entries)} is not a map of strings; write { app: 'web' }`);
 }
