@@ -14,15 +14,15 @@ import { Stage } from '../e2e/harness/stage.ts';
 import { createWebApps, startLoad, type SteadyLoad } from '../e2e/harness/steady-load.ts';
 import { takeOver, type TakeOver } from '../e2e/harness/take-over.ts';
 import { StepError, Storyteller, type Told } from '../e2e/harness/storyteller.ts';
+import { hangLimitMs } from './hang-limit.ts';
 
-const stepLimitMs = 30_000;
 const objects = 20;
 /** Repeated shorter freezes would raise the timeouts, and slow down the failovers of later rounds. */
 const frozenMs = 1_000;
 
 const options = readOptions();
 const over = endOfExperiment();
-const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), stepLimitMs, over);
+const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), hangLimitMs, over);
 const measured = { crashMs: [] as number[], handoverMs: [] as number[], freezeMs: [] as number[] };
 
 let opening: Promise<Stage> | undefined;
@@ -64,7 +64,7 @@ async function runScenario(): Promise<void> {
 }
 
 async function openStage(): Promise<Told> {
-  opening = Stage.open({ signal: over });
+  opening = Stage.open({ signal: over, logLimitMs: hangLimitMs });
   stage = await opening;
   return { tells: `a Kubernetes API server listens at ${stage.server.access.url}` };
 }

@@ -2,7 +2,7 @@
  * The quick start demo: an API server, a custom resource, and the operator that reconciles it.
  *
  *     npm run demo                    runs the scenario, then stays up for your own kubectl
- *     npm run demo -- --once          exits after the scenario: 0, or 1 if a step failed or took over 10 s
+ *     npm run demo -- --once          exits after the scenario: 0, or 1 if a step failed or hung
  *     npm run demo -- --once --json   the same, and stdout ends in one JSON line
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -17,8 +17,8 @@ import { endOfExperiment } from '../e2e/harness/end-of-experiment.ts';
 import { Replica } from '../e2e/harness/replica.ts';
 import { planNextRelease } from './plan-next-release.ts';
 import { StepError, Storyteller } from '../e2e/harness/storyteller.ts';
+import { hangLimitMs } from './hang-limit.ts';
 
-const stepLimitMs = 10_000;
 const token = 'demo-token';
 const webapps = '/apis/example.com/v1/namespaces/default/webapps';
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
@@ -35,7 +35,7 @@ const over = endOfExperiment(leave); // before there is anything to remove
 const scratch = mkdtempSync(join(tmpdir(), 'k8sop-demo-'));
 for (const stream of [process.stdout, process.stderr]) stream.on('error', leave); // the terminal or pipe is gone
 const steps: { readonly name: string; readonly ms: number }[] = [];
-const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), stepLimitMs, over);
+const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), hangLimitMs, over);
 
 try {
   await runScenario();
@@ -112,6 +112,7 @@ async function launchOperator(): Promise<string> {
     ordinal: 0,
     command,
     env: { KUBECONFIG: join(scratch, 'kubeconfig'), K8SOP_PROBE_PORT: '0' },
+    logLimitMs: hangLimitMs,
   });
   operator.start();
   await operator.leads();

@@ -31,11 +31,13 @@ export interface ReplicaOptions {
   /** Where its probes are served. @default 127.0.0.1 */
   readonly probeHost?: string;
   readonly onLine?: (line: LogLine) => void;
+  /** How long a wait for a log line may take. @default 90 s */
+  readonly logLimitMs?: number | undefined;
 }
 
 const tailLength = 40;
 const maxLines = 1_000;
-const logLimitMs = 90_000;
+const defaultLogLimitMs = 90_000;
 const endWithParent = `--import=data:text/javascript,${encodeURIComponent(
   "process.once('disconnect', () => process.kill(process.pid, 'SIGTERM')); process.channel?.unref();",
 )}`;
@@ -141,7 +143,7 @@ export class Replica implements AsyncDisposable {
     const { promise, resolve, reject } = Promise.withResolvers<LogLine>();
     const fail = (): void =>
       reject(new Error(`replica ${this.ordinal} did not log the line. Its last lines:\n${this.tail}`));
-    const limit = setTimeout(fail, logLimitMs);
+    const limit = setTimeout(fail, this.#options.logLimitMs ?? defaultLogLimitMs);
     const look = (line: LogLine): void => {
       if (when(line)) resolve(line);
     };

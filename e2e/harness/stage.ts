@@ -36,6 +36,8 @@ export interface StageOptions {
   readonly dnsLagMs?: number | undefined;
   readonly signal: AbortSignal;
   readonly onLine?: (line: LogLine) => void;
+  /** How long a wait for a replica's log line may take. @default 90 s */
+  readonly logLimitMs?: number;
 }
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
@@ -282,12 +284,13 @@ function replicaOptions(
   ordinal: number,
   peers: string,
   directory: string,
-  { program, disk = true, env = {}, network, onLine }: StageOptions,
+  { program, disk = true, env = {}, network, onLine, logLimitMs }: StageOptions,
 ): ConstructorParameters<typeof Replica>[0] {
   const own = fileURLToPath(new URL('webapp-replica.ts', import.meta.url));
   return {
     ordinal,
     command: [...nodeArguments, program ?? own],
+    logLimitMs,
     env: {
       KUBECONFIG: join(directory, 'kubeconfig'),
       K8SOP_PROBE_PORT: '0',
