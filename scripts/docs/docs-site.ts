@@ -73,14 +73,15 @@ function withSiteLinks(file: string, markdown: string, onLink?: (target: string)
 
 /** The README's first sentence and three links, its list "What you get" as tiles, and then the rest of its first screen. */
 function writeFrontPage(): void {
-  const [screen = '', list = ''] = withSiteLinks('README.md', markdownOf('README.md')).split(/^## /m);
+  const [screen = '', ...sections] = withSiteLinks('README.md', markdownOf('README.md')).split(/^## /m);
+  const list = sections.find((text) => text.startsWith('What you get')) ?? '';
   const features = [...list.matchAll(/^- \[(.+?)\]\((.+?)\.md\) (.+)/gm)].map(([, title, link, rest]) => ({
     title,
     link,
     details: `${title} ${rest}`,
   }));
   if (features.length === 0)
-    throw new Error('README.md: the first section must list the features, each with a link first');
+    throw new Error('README.md: the section "What you get" must list the features, each with a link first');
   const [, sentence = '', ...rest] = screen.split('\n\n');
   const actions = [
     { text: 'Start', link: '/docs/guide/first-operator', theme: 'brand' },
@@ -154,7 +155,7 @@ function manualSidebar(): object[] {
     withSiteLinks(file, markdownOf(file))
       .split(`# ${heading}\n`)[1]
       ?.match(/(^\|.*\n)+/gm) ?? [];
-  const tables = [...tablesBelow('docs/README.md', 'Manual'), ...tablesBelow('docs/how-to/install.md', 'Packages')];
+  const tables = [...tablesBelow('docs/README.md', 'Manual'), ...tablesBelow('README.md', 'Four uses').slice(1, 2)];
   const sections = tables.map((table) => {
     const [head = '', ...cells] = table.split('\n').map((row) => row.split('|')[1]?.trim() ?? '');
     const items: Link[] = [];

@@ -37,7 +37,8 @@ async function release(isReal: boolean, skipsTests: boolean): Promise<void> {
   assertReleasable(version);
   await listOutdatedLibraries();
   if (!skipsTests)
-    for (const tier of ['test', 'test:e2e', 'test:versions', 'test:cluster']) runVisibly('npm', 'run', tier);
+    for (const tier of ['test', 'test:e2e', 'test:starts', 'test:versions', 'test:cluster'])
+      runVisibly('npm', 'run', tier);
   buildPackages();
   const folder = mkdtempSync(join(tmpdir(), 'k8sop-release-'));
   try {

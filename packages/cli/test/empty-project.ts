@@ -6,9 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
 export const checkout: string = resolve(import.meta.dirname, '../../..');
-const { packageManager } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as {
-  packageManager: string;
-};
+export const packageManager: string = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).packageManager;
 
 export interface Outcome {
   readonly code: number;
@@ -62,15 +60,9 @@ export class EmptyProject implements AsyncDisposable {
     return cp(from, this.folder, { recursive: true });
   }
 
-  /** Packs the checkout, or those of its packages that `filters` name, into the project. Returns the files' names. */
-  async pack(...filters: readonly string[]): Promise<readonly string[]> {
-    await pnpm(
-      checkout,
-      ...filters.flatMap((filter) => ['--filter', filter]),
-      'pack',
-      '--pack-destination',
-      this.folder,
-    );
+  /** Packs the checkout into the project. Returns the files' names. */
+  async pack(): Promise<readonly string[]> {
+    await pnpm(checkout, 'pack', '--pack-destination', this.folder);
     return globSync('*.tgz', { cwd: this.folder }).sort();
   }
 

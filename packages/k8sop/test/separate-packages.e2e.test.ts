@@ -1,10 +1,19 @@
-/** Each `@k8sop/*` package packed as it would be published, and installed outside the checkout as its README says. */
-import { existsSync, globSync, readFileSync } from 'node:fs';
-import { cp, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+/** Each `@k8sop/*` package packed as it would be published, and installed outside the checkout with the README's commands. */
+import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
-import { checkout, EmptyProject, mustRun, pnpm, run } from '../../cli/test/empty-project.ts';
+import {
+  checkout,
+  EmptyProject,
+  mustRun,
+  type Outcome,
+  packageManager,
+  pnpm,
+  run,
+} from '../../cli/test/empty-project.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
 import { ReplicatedCounter } from './replicated-counter.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
@@ -22,24 +31,119 @@ const names = [
 ];
 const passed = { code: 0, stderr: '' };
 
-describe('the separate packages', { timeout: 300_000 }, () => {
+/** The command of the README's table of uses, for the use that has this package. */
+function installCommand(name: string): string {
+  const rows = readFileSync(join(checkout, 'README.md'), 'utf8').split('\n');
+  const [command] = rows.filter((row) => row.includes(name)).flatMap((row) => row.match(/npm install [^`]+/) ?? []);
+  if (command === undefined) throw new Error(`the README has no command that installs ${name}`);
+  return command;
+}
+
+/** One entry for each installed copy of a package of ours, whichever package manager installed it. */
+function installedIn({ folder }: EmptyProject): readonly string[] {
+  const paths = globSync('{,.pnpm/*/node_modules/,@k8sop/*/node_modules/}{k8sop,@k8sop/*}', {
+    cwd: join(folder, 'node_modules'),
+  });
+  const copies = new Set(paths.map((path) => realpathSync(join(folder, 'node_modules', path))));
+  return Array.from(copies, (path) => basename(path)).sort();
+}
+
+/** The TypeScript blocks of an installed package's README. */
+function examplesOf({ folder }: EmptyProject, name: string): readonly string[] {
+  const readme = readFileSync(join(folder, 'node_modules/@k8sop', name, 'README.md'), 'utf8');
+  return codeBlocks(readme).flatMap(({ language, code }) => (language === 'ts' ? [code] : []));
+}
+
+async function runExample(project: EmptyProject, code = 'throw new Error("no example")'): Promise<Outcome> {
+  await project.write('example.ts', code);
+  return project.run(process.execPath, 'example.ts');
+}
+
+let packed: EmptyProject;
+
+beforeAll(async () => {
+  packed = await EmptyProject.create();
+  await mustRun(checkout, 'npm', 'run', 'pack', '--', '--separate', '--out', packed.folder);
+}, 600_000);
+afterAll(() => packed[Symbol.asyncDispose]());
+
+/** A project with all packed files, after the README's command for one package. */
+async function projectWith(name: string, manager = 'npm'): Promise<EmptyProject> {
+  const project = await EmptyProject.create();
+  await project.copy(packed.folder);
+  const command = `${installCommand(name)} --prefer-offline`;
+  const forPnpm = command.replace('npm install', `npx --yes ${packageManager} add`);
+  await mustRun(project.folder, 'sh', '-c', manager === 'npm' ? command : forPnpm);
+  return project;
+}
+
+it("packing keeps a pnpm-workspace.yaml of the user's, and names the way out", async () => {
+  await using project = await EmptyProject.create();
+  await project.write('pnpm-workspace.yaml', 'packages: [mine]\n');
+  const pack = join(checkout, 'scripts/release/pack.ts');
+  const outcome = await project.run(process.execPath, pack, '--separate', '--out', project.folder);
+  expect(outcome).toMatchObject({ code: 1, stderr: expect.stringContaining('merge the two files') });
+  expect(readFileSync(join(project.folder, 'pnpm-workspace.yaml'), 'utf8')).toBe('packages: [mine]\n');
+});
+
+describe.each(['npm', 'pnpm'])('the facade, installed with %s', { timeout: 300_000 }, (manager) => {
   let project: EmptyProject;
-  let files: readonly string[] = [];
-  const packed = (name: string): string =>
-    join(project.folder, `${files.find((file) => file.startsWith(`k8sop-${name}-`))}`);
+  const k8sop = (...args: string[]): Promise<Outcome> => project.run('node_modules/.bin/k8sop', ...args);
 
   beforeAll(async () => {
-    project = await EmptyProject.create();
-    files = await project.pack('./packages/*', '!@k8sop/k8sop');
-    const packages = Object.fromEntries(names.map((name) => [`@k8sop/${name}`, `file:${packed(name)}`]));
-    const dependencies = { ...packages, typebox: '^1.4.0', 'prom-client': '^15', '@types/node': '^24' };
-    await project.write('package.json', JSON.stringify({ type: 'module', dependencies }));
-    // pnpm would ask a registry for the packages' dependencies on each other. No build script of a dependency is needed.
+    project = await projectWith('@k8sop/operator', manager);
+    const [example = ''] = examplesOf(project, 'operator');
+    await project.write('operator.ts', example.replace(/^\/\/ This starts[^]*/m, 'export { operator };'));
     await project.write(
-      'pnpm-workspace.yaml',
-      JSON.stringify({ overrides: packages, allowBuilds: { 'classic-level': false, protobufjs: false } }),
+      'k8sop.config.ts',
+      `import { defineConfig } from '@k8sop/cli';
+      export default defineConfig({ operator: 'operator.ts', image: 'greetings:1' });`,
     );
-    await pnpm(project.folder, 'install', '--prefer-offline');
+  }, 300_000);
+  afterAll(() => project[Symbol.asyncDispose]());
+
+  it('has one copy of each package, and not k8sop', () => {
+    expect(installedIn(project)).toEqual(names);
+  });
+
+  it('runs the examples of its README, and Raft with LevelDB', async () => {
+    const [operator, raft] = examplesOf(project, 'operator');
+    expect(await runExample(project, operator)).toMatchObject({ ...passed, stdout: "{ text: 'Hello, world' }\n" });
+    const onDisk = raft?.replace(
+      'withMemory(config.nodeId(ordinal)',
+      'withLevel(config.nodeId(ordinal), `data/${ordinal}`',
+    );
+    expect(await runExample(project, onDisk)).toMatchObject({ code: 0, stdout: expect.stringMatching(/^done$/m) });
+    expect(globSync('data/0/**/CURRENT', { cwd: project.folder })).toHaveLength(1);
+  });
+
+  it('runs k8sop dev', async () => {
+    const sample = '{ apiVersion: example.com/v1, kind: Greeting, metadata: { name: a }, spec: { text: b } }';
+    await project.write('sample.yaml', sample);
+    const stdout = expect.stringMatching(/ConfigMap a +created/);
+    expect(await k8sop('dev', 'operator.ts', '--once', '--samples', 'sample.yaml')).toMatchObject({ code: 0, stdout });
+  });
+
+  it('runs k8sop manifests and k8sop plan with its configuration file', async () => {
+    expect(await k8sop('manifests')).toMatchObject({ code: 0, stdout: expect.stringContaining('greetings:1') });
+    await using api = await startApiServer();
+    await project.write('kubeconfig', api.kubeconfig());
+    const stdout = expect.stringContaining('greetings.example.com');
+    expect(await k8sop('plan', '--kubeconfig', 'kubeconfig')).toMatchObject({ code: 0, stdout });
+  });
+
+  it('names the way to a new project, because k8sop new has no samples', async () => {
+    expect(await k8sop('new', 'mine')).toMatchObject({ code: 1, stderr: expect.stringContaining('npm run new') });
+    expect(globSync('mine*', { cwd: project.folder })).toEqual([]);
+  });
+});
+
+describe('the separate packages', { timeout: 300_000 }, () => {
+  let project: EmptyProject;
+
+  beforeAll(async () => {
+    project = await projectWith('@k8sop/operator', 'pnpm');
+    await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', 'prom-client@^15', '@types/node@^24');
   }, 300_000);
   afterAll(() => project[Symbol.asyncDispose]());
 
@@ -76,31 +180,37 @@ describe('the separate packages', { timeout: 300_000 }, () => {
     expect(errors).toBe('');
     expect(emitted).toContain('import("@k8sop/builders/k8s/apps/v1").V1Deployment');
   });
+});
 
-  it.each([
-    { use: 'builders', packages: ['builders'] },
-    { use: 'raft-core with its store and transport', packages: ['raft-core', 'raft-level', 'raft-grpc'] },
-  ])('$use: npm installs only those packages, and the first example of each README runs', async ({ packages }) => {
-    await using alone = await EmptyProject.create();
-    await mustRun(alone.folder, 'npm', 'install', '--prefer-offline', '--no-audit', ...packages.map(packed));
-    for (const name of packages) {
-      const readme = readFileSync(join(alone.folder, 'node_modules/@k8sop', name, 'README.md'), 'utf8');
-      const example = codeBlocks(readme).find(({ language }) => language === 'ts')?.code;
-      expect(example).toContain(`from '@k8sop/${name}'`);
-      await alone.write('example.ts', `${example}`);
-      expect(await alone.run(process.execPath, 'example.ts')).toMatchObject(passed);
-    }
+it('the builders install without any other package, and run the first example of their README', {
+  timeout: 300_000,
+}, async () => {
+  await using alone = await projectWith('@k8sop/builders');
+  expect(globSync('node_modules/{*,@*/*}/package.json', { cwd: alone.folder })).toEqual([
+    'node_modules/@k8sop/builders/package.json',
+  ]);
+  expect(await runExample(alone, examplesOf(alone, 'builders')[0])).toMatchObject(passed);
+});
+
+describe('raft-core with its store and transport', { timeout: 300_000 }, () => {
+  const packages = ['raft-core', 'raft-grpc', 'raft-level'];
+  let alone: EmptyProject;
+
+  beforeAll(async () => {
+    alone = await projectWith('@k8sop/raft-core');
+  }, 300_000);
+  afterAll(() => alone[Symbol.asyncDispose]());
+
+  it('install without another package of ours', () => {
+    expect(installedIn(alone)).toEqual(packages);
   });
 
-  it("run the counter of raft-core's README after npm init, with a fourth voter and through crashes", async () => {
-    await using alone = await EmptyProject.create();
-    await rm(join(alone.folder, 'package.json'));
-    await mustRun(alone.folder, 'npm', 'init', '-y');
-    await mustRun(alone.folder, 'npm', 'pkg', 'set', 'type=module');
-    const packages = ['raft-core', 'raft-level', 'raft-grpc'].map(packed);
-    await mustRun(alone.folder, 'npm', 'install', '--prefer-offline', '--no-audit', ...packages);
-    const readme = readFileSync(join(alone.folder, 'node_modules/@k8sop/raft-core/README.md'), 'utf8');
-    await alone.write('counter.ts', `${codeBlocks(readme).find(({ code }) => code.includes('class Counter'))?.code}`);
+  it.each(packages)('run the first example in the README of %s', async (name) => {
+    expect(await runExample(alone, examplesOf(alone, name)[0])).toMatchObject(passed);
+  });
+
+  it("run the counter of raft-core's README, with a fourth voter and through crashes", async () => {
+    await alone.write('counter.ts', `${examplesOf(alone, 'raft-core').find((code) => code.includes('class Counter'))}`);
     await using counter = await ReplicatedCounter.in(alone.folder);
     const eventually = (...request: Parameters<typeof counter.request>) =>
       expect.poll(() => counter.request(...request), { timeout: 60_000 });
