@@ -2,10 +2,11 @@
  * Imports a user's module and starts nothing: its calls of `.run()` are intercepted. docs/reference/operator-module.md is the
  * contract for users.
  */
+import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { BuilderError, isBuilderError } from '../builder-error.ts';
 import { locationOf } from './error-location.ts';
 import { interceptRuns, type RunnableOperator } from './run-interception.ts';
@@ -84,6 +85,19 @@ export async function loadOperator(file: string): Promise<RunnableOperator> {
 /** The thrown value, as a message fragment. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return `throws ${String(error)}`;
+  const meant = typeScriptFileOf(error);
+  if (meant !== undefined) return `${error.message}; Node needs the file's own extension, so import ${meant}`;
   const isTypeScript = 'code' in error && error.code === 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX';
   return isTypeScript ? `${error.message}; compile the file first, or write it without` : error.message;
+}
+
+/** The name of the file that an import such as `./names.js` or `./names` has missed. tsc suggests the first, and accepts it. */
+function typeScriptFileOf({
+  code,
+  url,
+}: Error & { readonly code?: unknown; readonly url?: unknown }): string | undefined {
+  if (code !== 'ERR_MODULE_NOT_FOUND' || !String(url).startsWith('file:')) return undefined;
+  const missed = fileURLToPath(String(url));
+  const meant = /\.[cm]?js$/.test(missed) ? missed.replace(/js$/, 'ts') : `${missed}.ts`;
+  return existsSync(meant) ? basename(meant) : undefined;
 }

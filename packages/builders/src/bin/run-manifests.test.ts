@@ -27,6 +27,8 @@ beforeAll(async () => {
       export const two = new Deployment('two').container(new Container('app', 'nginx:1').port(0));`,
     'lonely.ts': `${imports} export const service = new Service('web').port(80);`,
     'warned.ts': `${imports} export const web = new Deployment('web').container(new Container('app', 'nginx'));`,
+    'as-js.ts': "export * from './empty.js';",
+    'bare.ts': "export * from './empty';",
     'empty.ts': 'export const nothing = 1;',
     'syntax.ts': 'export const a = {',
     'throws.ts': 'throw new Error("no DATABASE_URL");',
@@ -209,6 +211,14 @@ describe('k8sop-manifests', () => {
     expect(code).toBe(2);
     expect(err).toContain(message);
     expect(err).toContain('usage: k8sop-manifests FILE…');
+  });
+
+  it.each(['as-js.ts', 'bare.ts'])('names the TypeScript file that the import of %s has missed', (name) => {
+    const command = fileURLToPath(new URL('k8sop-manifests.ts', import.meta.url));
+    const { stderr } = spawnSync(process.execPath, ['--conditions=@k8sop/source', command, file(name)], {
+      encoding: 'utf8',
+    });
+    expect(stderr).toContain('so import empty.ts');
   });
 
   it('fails when a file exports nothing or does not exist', async () => {
