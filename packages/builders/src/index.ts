@@ -78,6 +78,9 @@ export { Webhook, type WebhookServiceOptions } from './admission/webhook.ts';
 export { HorizontalPodAutoscaler, type HorizontalPodAutoscalerCalls } from './policy/horizontal-pod-autoscaler.ts';
 export { Namespace, type PodSecurityOptions } from './cluster/namespace.ts';
 export { type PodCount, PodDisruptionBudget } from './policy/pod-disruption-budget.ts';
+export { ResourceQuota } from './policy/resource-quota.ts';
+export { type ClaimLimits, type ContainerLimits, LimitRange, type PodLimits } from './policy/limit-range.ts';
+export type { Amounts } from './policy/amounts.ts';
 export { PriorityClass, type PriorityClassCalls } from './cluster/priority-class.ts';
 
 // Bundles

@@ -215,6 +215,15 @@ describe('k8sop-manifests import', () => {
     expect(out).toContain(".port(81, undefined, { name: 'more' })");
   });
 
+  it.each(['ConfigMap', 'Secret'])('prints a key without a value in a %s as an empty string', async (kind) => {
+    const text = `{ apiVersion: v1, kind: ${kind}, metadata: { name: a, labels: { tier: }, annotations: { note: } }, data: { HOST: } }`;
+    const { out, err } = await run('import', text);
+    expect(out + err).not.toContain('null');
+    expect(await objectsOf(out)).toMatchObject([
+      { metadata: { labels: { tier: '' }, annotations: { note: '' } }, data: { HOST: '' } },
+    ]);
+  });
+
   it('prints short code for Helm chart output', async () => {
     const [selector, chart] = [{ 'app.kubernetes.io/name': 'web' }, { 'helm.sh/chart': 'web-1.2.3' }];
     const metadata = { name: 'web', labels: { ...chart, ...selector } };

@@ -14,6 +14,7 @@ import {
   IngressClass,
   IngressRule,
   Job,
+  LimitRange,
   Labels,
   type Manifest,
   Namespace,
@@ -28,6 +29,7 @@ import {
   PriorityClass,
   Probe,
   ProjectedVolumeSource,
+  ResourceQuota,
   Resources,
   Role,
   RoleBinding,
@@ -370,6 +372,23 @@ export const goldenPrograms: Readonly<Record<string, Manifest<object>>> = {
   'mutating-admission-policy-binding-full': new MutatingAdmissionPolicyBinding('team', 'team').namespaceSelector({
     team: 'a',
   }),
+  'resource-quota-minimal': new ResourceQuota('team').hard({ pods: 10 }),
+  'resource-quota-full': new ResourceQuota('team')
+    .namespace('shop')
+    .hard({ 'requests.cpu': 4, 'limits.memory': '16Gi', pods: 50 })
+    .scope('NotTerminating'),
+  'limit-range-minimal': new LimitRange('team').container({ default: { memory: '512Mi' } }),
+  'limit-range-full': new LimitRange('team')
+    .namespace('shop')
+    .container({
+      min: { cpu: '10m' },
+      defaultRequest: { cpu: '100m' },
+      default: { cpu: '500m' },
+      max: { cpu: 2 },
+      maxLimitRequestRatio: { cpu: 10 },
+    })
+    .pod({ max: { memory: '4Gi' } })
+    .claim({ min: { storage: '1Gi' }, max: { storage: '10Gi' } }),
   'priority-class-minimal': new PriorityClass('important').value(1),
   'priority-class-full': new PriorityClass('important')
     .value(100_000)

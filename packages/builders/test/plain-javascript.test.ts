@@ -53,6 +53,8 @@ const instances: readonly object[] = [
   new builders.PodDisruptionBudget('x').selector({ app: 'x' }).minAvailable(1),
   new builders.Namespace('x'),
   new builders.PriorityClass('x').value(1),
+  new builders.ResourceQuota('x'),
+  new builders.LimitRange('x'),
   new builders.Resources(),
   new builders.SecurityContext(),
   new builders.PodSecurityContext(),

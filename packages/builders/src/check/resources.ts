@@ -42,7 +42,7 @@ export function checkQuantity(value: unknown, path: string, report: Report): Qua
 }
 
 /** Those of `amounts` that are quantities. */
-function checkQuantities(
+export function checkQuantities(
   amounts: Readonly<Record<string, string>>,
   path: string,
   report: Report,

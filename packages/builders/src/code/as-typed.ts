@@ -8,7 +8,7 @@ import { anyDefinitionOf } from '../schema/further-definitions.ts';
 
 /**
  * An equivalent object: quantities are strings, Secrets have `data` alone, claim templates name their kind, and a field
- * without a value is left out, as is the namespace of a cluster-scoped object.
+ * without a value is left out, as is the namespace of a cluster-scoped object. A key without a value has `''`, as the API server stores it.
  */
 export function asTyped(object: KubeObject): KubeObject {
   const { apiVersion, kind } = object;
@@ -42,6 +42,8 @@ function withoutStringData(secret: KubeObject & Pick<V1Secret, 'data' | 'stringD
 function typed(value: unknown, type: string): unknown {
   if (type === 'q' && typeof value === 'number') return String(value);
   if (typeof value !== 'object' || value === null) return value;
+  if ((type === '{s' || type === '{y') && !Array.isArray(value))
+    return Object.fromEntries(Object.entries(value).map(([key, text]) => [key, text ?? '']));
   if (Array.isArray(value)) return type.startsWith('[') ? value.map((item) => typed(item, type.slice(1))) : value;
   const fields = anyDefinitionOf(type)?.fields;
   if (fields === undefined && !type.startsWith('{')) return value;

@@ -16,7 +16,9 @@ import { IngressClass } from '../network/ingress-class.ts';
 import { NetworkPolicy } from '../network/network-policy.ts';
 import { Service } from '../network/service.ts';
 import { HorizontalPodAutoscaler } from '../policy/horizontal-pod-autoscaler.ts';
+import { LimitRange } from '../policy/limit-range.ts';
 import { PodDisruptionBudget } from '../policy/pod-disruption-budget.ts';
+import { ResourceQuota } from '../policy/resource-quota.ts';
 import { ClusterRole } from '../rbac/cluster-role.ts';
 import { ClusterRoleBinding } from '../rbac/cluster-role-binding.ts';
 import { Role } from '../rbac/role.ts';
@@ -43,6 +45,7 @@ const builders = [
   Ingress,
   IngressClass,
   Job,
+  LimitRange,
   MutatingAdmissionPolicy,
   MutatingAdmissionPolicyBinding,
   MutatingWebhookConfiguration,
@@ -53,6 +56,7 @@ const builders = [
   Pod,
   PodDisruptionBudget,
   PriorityClass,
+  ResourceQuota,
   Role,
   RoleBinding,
   Secret,

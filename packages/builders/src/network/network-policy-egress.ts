@@ -18,34 +18,37 @@ export class NetworkPolicyEgress extends NetworkPolicyRule {
     super({});
   }
 
+  /** Adds one peer: pods that match `pods` in namespaces that match `namespaces`. */
+  to(peer: PolicyPeer): this;
   /**
-   * Adds one peer: pods that match `pods` in namespaces that match `namespaces`.
-   *
-   * `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
+   * @deprecated `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
    * `.allowEgress(peer && rule.to(peer))`, after `.denyAllEgress()`.
    */
+  to(peer: PolicyPeer | undefined): this;
   to(peer: PolicyPeer | undefined): this {
     if (peer === undefined) return this;
     return this.withSelectors(peer);
   }
 
+  /** Adds all pods of matching namespaces as a separate peer. */
+  toNamespaceSelector(selector: SelectorLike): this;
   /**
-   * Adds all pods of matching namespaces as a separate peer.
-   *
-   * `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
+   * @deprecated `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
    * `.allowEgress(selector && rule.toNamespaceSelector(selector))`, after `.denyAllEgress()`.
    */
+  toNamespaceSelector(selector: SelectorLike | undefined): this;
   toNamespaceSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ namespaces: selector });
   }
 
+  /** Adds matching pods of the policy's namespace as a separate peer. */
+  toPodSelector(selector: SelectorLike): this;
   /**
-   * Adds matching pods of the policy's namespace as a separate peer.
-   *
-   * `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
+   * @deprecated `undefined` adds no peer, and a rule without peers allows all destinations. Omit the rule instead:
    * `.allowEgress(selector && rule.toPodSelector(selector))`, after `.denyAllEgress()`.
    */
+  toPodSelector(selector: SelectorLike | undefined): this;
   toPodSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ pods: selector });

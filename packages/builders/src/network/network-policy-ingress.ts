@@ -18,34 +18,37 @@ export class NetworkPolicyIngress extends NetworkPolicyRule {
     super({});
   }
 
+  /** Adds one peer: pods that match `pods` in namespaces that match `namespaces`. */
+  from(peer: PolicyPeer): this;
   /**
-   * Adds one peer: pods that match `pods` in namespaces that match `namespaces`.
-   *
-   * `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
+   * @deprecated `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
    * `.allowIngress(peer && rule.from(peer))`, after `.denyAllIngress()`.
    */
+  from(peer: PolicyPeer | undefined): this;
   from(peer: PolicyPeer | undefined): this {
     if (peer === undefined) return this;
     return this.withSelectors(peer);
   }
 
+  /** Adds all pods of matching namespaces as a separate peer. */
+  fromNamespaceSelector(selector: SelectorLike): this;
   /**
-   * Adds all pods of matching namespaces as a separate peer.
-   *
-   * `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
+   * @deprecated `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
    * `.allowIngress(selector && rule.fromNamespaceSelector(selector))`, after `.denyAllIngress()`.
    */
+  fromNamespaceSelector(selector: SelectorLike | undefined): this;
   fromNamespaceSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ namespaces: selector });
   }
 
+  /** Adds matching pods of the policy's namespace as a separate peer. */
+  fromPodSelector(selector: SelectorLike): this;
   /**
-   * Adds matching pods of the policy's namespace as a separate peer.
-   *
-   * `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
+   * @deprecated `undefined` adds no peer, and a rule without peers allows all sources. Omit the rule instead:
    * `.allowIngress(selector && rule.fromPodSelector(selector))`, after `.denyAllIngress()`.
    */
+  fromPodSelector(selector: SelectorLike | undefined): this;
   fromPodSelector(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     return this.withSelectors({ pods: selector });

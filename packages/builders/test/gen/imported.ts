@@ -11,6 +11,7 @@ import {
   IngressClass,
   IngressRule,
   Job,
+  LimitRange,
   MutatingAdmissionPolicy,
   MutatingAdmissionPolicyBinding,
   MutatingWebhookConfiguration,
@@ -26,6 +27,7 @@ import {
   PolicyRule,
   PriorityClass,
   Probe,
+  ResourceQuota,
   Resources,
   Role,
   RoleBinding,
@@ -615,6 +617,50 @@ export const teamMutatingAdmissionPolicyBinding = new MutatingAdmissionPolicyBin
 
 export const teamMutatingAdmissionPolicyBinding2 = new MutatingAdmissionPolicyBinding('team', 'team')
   .namespaceSelector({ team: 'a' });
+
+export const teamResourceQuota = ResourceQuota.from({
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  metadata: { name: 'team' },
+  spec: { hard: { pods: '10' } },
+});
+
+export const teamResourceQuota2 = ResourceQuota.from({
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  metadata: { name: 'team', namespace: 'shop' },
+  spec: {
+    hard: { 'limits.memory': '16Gi', pods: '50', 'requests.cpu': '4' },
+    scopes: ['NotTerminating'],
+  },
+});
+
+export const teamLimitRange = LimitRange.from({
+  apiVersion: 'v1',
+  kind: 'LimitRange',
+  metadata: { name: 'team' },
+  spec: { limits: [{ default: { memory: '512Mi' }, type: 'Container' }] },
+});
+
+export const teamLimitRange2 = LimitRange.from({
+  apiVersion: 'v1',
+  kind: 'LimitRange',
+  metadata: { name: 'team', namespace: 'shop' },
+  spec: {
+    limits: [
+      {
+        default: { cpu: '500m' },
+        defaultRequest: { cpu: '100m' },
+        max: { cpu: '2' },
+        maxLimitRequestRatio: { cpu: '10' },
+        min: { cpu: '10m' },
+        type: 'Container',
+      },
+      { max: { memory: '4Gi' }, type: 'Pod' },
+      { max: { storage: '10Gi' }, min: { storage: '1Gi' }, type: 'PersistentVolumeClaim' },
+    ],
+  },
+});
 
 export const importantPriorityClass = PriorityClass.from({
   apiVersion: 'scheduling.k8s.io/v1',
