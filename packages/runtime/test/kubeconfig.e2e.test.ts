@@ -1,15 +1,16 @@
 /**
  * Kubeconfigs mean the same as in kubectl: both clients read one file, and a SelfSubjectReview returns their identity.
  */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { toYaml } from '@k8sop/builders';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { HttpKubeClient } from '../src/client/http-kube-client.ts';
 import { openClusterAuth } from '../src/client/open-cluster-auth.ts';
@@ -303,6 +304,23 @@ describe('a plugin', () => {
     expect(await once(child, 'close')).toEqual([0, null]);
     expect(shown).toContain('open the browser');
   });
+
+  it('is not awaited for a program that it has started, and that holds its stderr', async () => {
+    const pidFile = join(directory, 'browser');
+    const credential = JSON.stringify({ apiVersion: execApi, kind: 'ExecCredential', status: { token: 'issued' } });
+    const login = `sleep 600 >&2 & echo $! >${pidFile}; echo '${credential}'`;
+    await writeFile(file, kubeconfig(exec('sh', { args: ['-c', login] })));
+    onTestFinished(() => void process.kill(Number(readFileSync(pidFile, 'utf8'))));
+    const entry = new URL('../src/client/open-cluster-auth.ts', import.meta.url).href;
+    const script = `
+      const { openClusterAuth } = await import(${JSON.stringify(entry)});
+      const auth = await openClusterAuth({ kubeconfig: ${JSON.stringify(file)} });
+      console.log((await auth.credentials({ signal: new AbortController().signal })).headers.authorization);
+    `;
+    const args = ['--conditions=@k8sop/source', '--input-type=module', '--eval', script];
+    const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 30_000 });
+    expect(stdout).toBe('Bearer issued\n');
+  }, 60_000);
 
   it.runIf(process.platform === 'linux')(
     'that hangs is logged, and is killed once all callers have aborted',

@@ -172,8 +172,13 @@ function opener({ origin, tls }: Endpoint): (open: typeof openSocket) => Dispatc
   return (open) => open(origin, connect);
 }
 
+/** Like kubectl, it trusts each certificate of the CA file, also an intermediate CA whose root is not there. */
 function secured({ proxyUrl: _proxyUrl, servername, ...material }: TlsMaterial): Readonly<Record<string, unknown>> {
-  return { ...material, ...(servername === undefined ? {} : { servername }) };
+  return {
+    ...material,
+    allowPartialTrustChain: material.ca !== undefined,
+    ...(servername === undefined ? {} : { servername }),
+  };
 }
 
 /**

@@ -3,6 +3,8 @@
  * @see https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import type { Socket } from 'node:net';
 import { isatty } from 'node:tty';
 import type { CredentialIssuer, IssuedCredentials } from './issued-credentials.ts';
 import type { KubeconfigFields } from './kubeconfig-fields.ts';
@@ -66,7 +68,10 @@ export function execPlugin(exec: KubeconfigFields, cluster: ClusterInfo): Creden
   };
 }
 
-/** The stdout of a plugin that exits with code 0. Its stderr is forwarded while it runs. */
+/**
+ * The stdout of a plugin that exits with code 0. Its stderr is forwarded, but its end is not awaited: a browser that the plugin has opened
+ * may inherit it.
+ */
 function outputOf(child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     let output = '';
@@ -83,11 +88,14 @@ function outputOf(child: ChildProcess): Promise<string> {
       stderrTail = (stderrTail + text).slice(-maxExcerptChars);
     });
     child.on('error', reject);
-    child.on('close', (code, killedBy) => {
+    child.on('exit', () => (child.stderr as Socket | null)?.unref());
+    const ended = Promise.all([once(child, 'exit'), child.stdout && once(child.stdout, 'close')]);
+    ended.then(() => {
+      const { exitCode: code, signalCode: killedBy } = child;
       if (code === 0) return resolve(output);
       const end = code === null ? `it was killed by ${killedBy}` : `it exited with code ${code}`;
       reject(new Error([end, stderrTail.replaceAll(/\s+/g, ' ').trim()].filter((part) => part !== '').join(': ')));
-    });
+    }, reject);
   });
 }
 
