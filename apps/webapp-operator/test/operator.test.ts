@@ -5,7 +5,8 @@ import { operator, WebApp } from '../src/operator.ts';
 
 const shop = (replicas: number) => WebApp.manifest('shop', { spec: { image: 'nginx:1', replicas } });
 // The operator gets only the RBAC permissions of its manifests. Pods become ready on a simulated node.
-const options = { within: '10s', rights: 'manifests', workloads: true } as const;
+// Each namespace has the ServiceAccount `default`, as in a real cluster.
+const options = { within: '10s', rights: 'manifests', workloads: true, serviceAccounts: true } as const;
 
 it('turns a WebApp into a Deployment and a Service, and applies its edits', async () => {
   await using t = await testOperator(operator, options);
@@ -32,10 +33,14 @@ it('recreates a deleted Deployment, and finalizes a deleted WebApp', async () =>
 
 // Runs the scenario once for each crash, failed request, outage and race. Every run must end as the run without a fault does.
 it('recovers from faults while a WebApp is created and scaled', async () => {
-  await checkRecovery(operator, async (t) => {
-    await t.apply(shop(2));
-    await t.apply(shop(1));
-  });
+  await checkRecovery(
+    operator,
+    async (t) => {
+      await t.apply(shop(2));
+      await t.apply(shop(1));
+    },
+    { serviceAccounts: true },
+  );
 });
 
 // Changes each field in turn. A changed WebApp must end as a new one with the same spec does.

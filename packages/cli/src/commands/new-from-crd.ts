@@ -81,7 +81,7 @@ const Events = { apiVersion: 'events.k8s.io/v1', kind: 'Event', plural: 'events'
 
 it('reconciles the example', { timeout: 30_000 }, async () => {
   // The operator gets only the RBAC permissions of its manifests.
-  await using t = await testOperator(operator, { within: '10s', rights: 'manifests' });
+  await using t = await testOperator(operator, { within: '10s', rights: 'manifests', serviceAccounts: true });
   await t.apply(example);
   await expect.poll(() => t.list(Events), { timeout: 10_000 }).toMatchObject([{ reason: 'Reconciled' }]);
 });

@@ -3,7 +3,7 @@ import { Deployment } from 'k8sop/builders';
 import { testOperator } from 'k8sop/testing';
 import { operator, WebApp } from './operator.ts';
 
-await using t = await testOperator(operator, { within: '30s' });
+await using t = await testOperator(operator, { within: '30s', serviceAccounts: true });
 await t.apply(WebApp.manifest('shop', { spec: { image: 'nginx', replicas: 2 } }));
 const deployment = await t.until(Deployment, 'shop');
 assert.equal(deployment.spec?.replicas, 2);

@@ -40,6 +40,11 @@ export interface TestOptions {
    * time. @default false: they stay as the operator writes them
    */
   readonly workloads?: boolean;
+  /**
+   * As in a real cluster, each namespace has the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt`, and a pod whose
+   * ServiceAccount does not exist is denied. @default false
+   */
+  readonly serviceAccounts?: boolean;
   /** How long to wait for a condition. @default '4s', less than the 5 s after which most runners fail a test */
   readonly within?: Duration;
 }
@@ -64,10 +69,11 @@ export interface TestCluster extends AsyncDisposable {
 
 export async function startTestCluster<K extends AnyKind>(
   operator: Operator<K, never> | Manager,
-  { kinds = [], definitions = [], rights = 'all', workloads = false, within = '4s', installed }: ClusterOptions,
+  options: ClusterOptions,
   clock: MovableClock = new MovableClock(),
   server: ApiServerOptions = {},
 ): Promise<TestCluster> {
+  const { kinds = [], definitions = [], rights = 'all', workloads = false, within = '4s', installed } = options;
   const { controllers, settings } = partsOf(operator);
   const specs = controllers.map(({ spec }) => spec);
   const withinMs = parseDuration(within, 'within');
@@ -80,7 +86,7 @@ export async function startTestCluster<K extends AnyKind>(
   const account = deployed.find(({ kind }) => kind === 'ServiceAccount')?.metadata;
   const api = await startApiServer({
     // In a cluster, the pods that a handler receives have the volume and the mounts of their token.
-    serviceAccounts: rules.some(({ kind }) => kind.kind === 'Pod') && 'tokens',
+    serviceAccounts: options.serviceAccounts === true || (rules.some(({ kind }) => kind.kind === 'Pod') && 'tokens'),
     ...server,
     objects: installed?.crds ?? [],
     auth: rights === 'all' ? 'allow' : 'rbac',
@@ -97,7 +103,7 @@ export async function startTestCluster<K extends AnyKind>(
         logger: log.logger,
         namespace: account?.namespace,
         deployedName: account?.name,
-        serverResult: (object, options) => api.defaulted(object, options),
+        serverResult: (object, request) => api.defaulted(object, request),
       })
     : undefined;
   const close = async (): Promise<void> => {

@@ -90,17 +90,27 @@ export class TestObjects {
     const namespace = object.metadata.namespace ?? 'default';
     const withSourceLine = kind.namespaced ? { ...object, metadata: { ...object.metadata, namespace } } : object;
     const options = { fieldManager: 'test', force: true, signal: AbortSignal.timeout(callLimitMs) };
-    const { object: applied } = await this.#client
-      .apply(kind as ResourceKind<T>, withSourceLine, options)
-      .catch(async (error: unknown) => {
-        if (!isStatusError(error, 404) || (await this.#client.serves(kind, options))) throw error;
-        throw new RuntimeError(
-          'KIND_UNKNOWN',
-          `the CRD of ${object.kind} in ${object.apiVersion} is not installed; add it to \`definitions\` of testOperator`,
-        );
-      });
+    const { object: applied } = await this.#explained(
+      kind,
+      this.#client.apply(kind as ResourceKind<T>, withSourceLine, options),
+    );
     if (same(CustomResourceDefinition, object)) await this.#served(object.metadata.name ?? '');
     return applied;
+  }
+
+  /** The 404 for a kind that is not served names neither the kind nor the way out. */
+  async #explained<T>(kind: AnyKind, request: Promise<T>): Promise<T> {
+    try {
+      return await request;
+    } catch (error) {
+      if (!isStatusError(error, 404) || (await this.#client.serves(kind, { signal: AbortSignal.timeout(callLimitMs) })))
+        throw error;
+      throw new RuntimeError(
+        'KIND_UNKNOWN',
+        `the CRD of ${kind.kind} in ${kind.apiVersion} is not installed; add it to \`definitions\` of testOperator`,
+        { cause: error },
+      );
+    }
   }
 
   /** Replaces the spec of a custom resource, as `kubectl edit` does. An apply cannot remove the last field of an object. */
@@ -134,22 +144,28 @@ export class TestObjects {
   }
 
   async delete(kind: AnyKind, name: string, options?: ObjectOptions): Promise<void> {
-    await this.#client.delete(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(callLimitMs) });
+    await this.#explained(
+      kind,
+      this.#client.delete(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(callLimitMs) }),
+    );
   }
 
   get<T extends KubeObject>(kind: ResourceKind<T>, name: string, options?: ObjectOptions): Promise<T | undefined> {
-    return this.#client.get(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(callLimitMs) });
+    return this.#explained(
+      kind,
+      this.#client.get(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(callLimitMs) }),
+    );
   }
 
   async list<T extends KubeObject>(kind: ResourceKind<T>, options?: ObjectOptions): Promise<readonly T[]> {
     const { namespace } = keyOf(kind, '', options);
     const scope = { ...(namespace === undefined ? {} : { namespace }), signal: AbortSignal.timeout(callLimitMs) };
-    return (await this.#client.listPage(kind, scope)).items;
+    return (await this.#explained(kind, this.#client.listPage(kind, scope))).items;
   }
 
   async setStatus(kind: AnyKind, name: string, status: object, options?: ObjectOptions): Promise<void> {
     const call = { subresource: 'status', fieldManager: 'test', signal: AbortSignal.timeout(callLimitMs) };
-    await this.#client.mergePatch(kind, keyOf(kind, name, options), { status }, call);
+    await this.#explained(kind, this.#client.mergePatch(kind, keyOf(kind, name, options), { status }, call));
   }
 
   async until<T extends KubeObject>(
@@ -193,7 +209,7 @@ export class TestObjects {
     let object: T | undefined;
     while (!signal.aborted) {
       try {
-        const { items, resourceVersion } = await this.#client.listPage(kind, scope);
+        const { items, resourceVersion } = await this.#explained(kind, this.#client.listPage(kind, scope));
         object = items[0];
         if (await enough(object)) return { met: true, object };
         const stream = await this.#client.watch(kind, { ...scope, resourceVersion, timeoutSeconds: watchSeconds });

@@ -1,0 +1,59 @@
+/** What a test's cluster lacks unless the test asks for it. */
+import { ConfigMap, kindToken, Namespace, ServiceAccount } from '@k8sop/builders/kinds';
+import { type AnyKind, customResource, Operator } from '@k8sop/operator';
+import { checkRecovery, checkSpecs, testOperator } from '@k8sop/operator/testing';
+import { Type } from 'typebox';
+import { describe, expect, it } from 'vitest';
+
+const Tenant = customResource({
+  group: 'example.com',
+  version: 'v1',
+  kind: 'Tenant',
+  scope: 'Cluster',
+  spec: Type.Object({ plan: Type.String() }),
+});
+const blue = Tenant.manifest('blue', { spec: { plan: 'free' } });
+const within = '20s';
+
+describe('serviceAccounts', () => {
+  const provisioner = new Operator(Tenant)
+    .reconcile(async (ctx) => {
+      await ctx.apply(Namespace.manifest(ctx.name, {}));
+      await ctx.apply(ConfigMap.manifest('plan', { metadata: { namespace: ctx.name }, data: ctx.resource.spec }));
+    })
+    .owns(Namespace, ConfigMap);
+
+  it.for([
+    [true, ['default']],
+    [undefined, []],
+  ] as const)('with %s, a new namespace has the accounts %j', async ([serviceAccounts, names]) => {
+    await using t = await testOperator(provisioner, { within, serviceAccounts });
+    await t.apply(blue);
+    await t.until(ConfigMap, 'plan', undefined, { namespace: 'blue' });
+    await t.idle();
+    expect((await t.list(ServiceAccount, { namespace: 'blue' })).map(({ metadata }) => metadata.name)).toEqual(names);
+  });
+
+  it('causes no finding of the checks', { timeout: 120_000 }, async () => {
+    const options = { within, serviceAccounts: true } as const;
+    await checkRecovery(provisioner, async (t) => void (await t.apply(blue)), options);
+    expect((await checkSpecs(provisioner, blue, options)).fieldsWithoutEffect).toEqual([]);
+  });
+});
+
+it('names a kind whose CRD is missing, and the option definitions, in each call', async () => {
+  const Monitor: AnyKind = kindToken('metrics.example.org/v1', 'Monitor', 'monitors', true);
+  await using t = await testOperator(
+    new Operator(Tenant).reconcile(async () => {}),
+    { within },
+  );
+  const calls = [
+    () => t.until(Monitor, 'shop'),
+    () => t.untilGone(Monitor, 'shop'),
+    () => t.get(Monitor, 'shop'),
+    () => t.list(Monitor),
+    () => t.delete(Monitor, 'shop'),
+    () => t.setStatus(Monitor, 'shop', {}),
+  ];
+  for (const call of calls) await expect(call()).rejects.toThrow(/CRD of Monitor .* `definitions`/);
+});
