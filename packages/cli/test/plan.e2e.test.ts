@@ -148,11 +148,11 @@ No changes in 10 min of simulated time.
 
     const { out, err } = await plan(blockedCalls, '--name=not-installed', ...env, '--json', '--logs');
     expect(summaries(out)).toEqual([
-      'unknown orders: blocked: DNS db.test',
-      `unknown orders: blocked: TCP 127.0.0.1:${port}`,
-      'unknown orders: blocked: UDP',
-      `unknown orders: blocked: fetch http://127.0.0.1:${port}`,
-      `unknown orders: blocked: socket ${folder}/socket`,
+      'unknown orders: blocked: DNS db.test; skip the call if ctx.planning is true',
+      `unknown orders: blocked: TCP 127.0.0.1:${port}; skip the call if ctx.planning is true`,
+      'unknown orders: blocked: UDP; skip the call if ctx.planning is true',
+      `unknown orders: blocked: fetch http://127.0.0.1:${port}; skip the call if ctx.planning is true`,
+      `unknown orders: blocked: socket ${folder}/socket; skip the call if ctx.planning is true`,
       'unknown users: blocked: a worker thread',
       'unknown users: blocked: node:sqlite',
       `unknown users: blocked: reading ${folder}/kubeconfig`,

@@ -17,7 +17,7 @@ import {
   Unknowns,
   type WriteRequest,
 } from '@k8sop/operator/plan';
-import type { KubeObject } from '@k8sop/runtime';
+import { currentReconcile, type KubeObject } from '@k8sop/runtime';
 import type { Command } from '../command.ts';
 import { guardNetwork, isBlockedCall } from './network-guard.ts';
 import { guardPermissions, reportsDenials } from './permission-guard.ts';
@@ -74,7 +74,10 @@ export const planHandlersCommand: Command = {
     const noDenialReports = `Node ${process.version} does not report blocked files, processes and workers; use the latest Node 24`;
     const ofGuard = reportsDenials() ? [] : [note('unknown', noDenialReports)];
     const unknowns = new Unknowns();
-    for (const guard of [guardNetwork, guardPermissions]) guard((call) => unknowns.add(`blocked: ${call}`));
+    // Only a reconcile has a `ctx`.
+    const advice = (): string => (currentReconcile() === undefined ? '' : '; skip the call if ctx.planning is true');
+    guardNetwork((call) => unknowns.add(`blocked: ${call}${advice()}`));
+    guardPermissions((call) => unknowns.add(`blocked: ${call}`));
     const dryRun: DryRun = async (writes) => {
       reply({ writes });
       return ((await next()) as { readonly results: readonly DryRunResult[] }).results;

@@ -88,6 +88,8 @@ export class AdmissionGates {
   readonly #snapshot: Snapshot;
   readonly #everywhere: Gate[] = [storageClass];
   readonly #byNamespace = new Map<string | undefined, Gate[]>();
+  /** Those of the installed release. */
+  readonly #ownMutators: Matcher[] = [];
 
   constructor(snapshot: Snapshot, installation: string) {
     this.#snapshot = snapshot;
@@ -108,7 +110,8 @@ export class AdmissionGates {
           readsUser: /userInfo|authorizer/.test(JSON.stringify(object)),
           affects: (write) => matchers.some((matcher) => matches(matcher, write, namespaces)),
         });
-      } else if (object.apiVersion !== 'v1') continue;
+      } else if (isAdmissionKind(object) && kind.startsWith('Mutating')) this.#ownMutators.push(...matchersOf(object));
+      else if (object.apiVersion !== 'v1') continue;
       else if (kind === 'ResourceQuota') {
         add(metadata.namespace, { ...named(), counts: true, affects: (write) => usesQuota(write, object) });
       } else if (kind === 'LimitRange') {
@@ -126,6 +129,11 @@ export class AdmissionGates {
   of(write: PlannedWrite): readonly Gate[] {
     const local = this.#byNamespace.get(write.object.metadata.namespace) ?? [];
     return [...this.#everywhere, ...local].filter((gate) => gate.affects(write));
+  }
+
+  /** Whether a webhook that the rollout replaces may change `write` in a dry run. */
+  meetsOwnMutator(write: PlannedWrite): boolean {
+    return this.#ownMutators.some((matcher) => matches(matcher, write, new Map()));
   }
 
   /** The kinds of gates that could affect `writes`, and that the input does not cover. */

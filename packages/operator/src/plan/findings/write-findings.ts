@@ -37,6 +37,11 @@ interface Check {
   result?: DryRunResult | undefined;
 }
 
+interface Checked {
+  readonly object: ChangedObject;
+  readonly checks: readonly Check[];
+}
+
 /** Begins the finding of a gate. Each write that the gate may deny has a finding of its own. */
 export const gateSummary: RegExp = /^may (change or )?deny the writes to /;
 const dependsOnEarlierWrite = 'it depends on an earlier write, which a dry run does not store';
@@ -61,29 +66,33 @@ export async function writeFindings(changed: readonly ChangedObject[], judges: J
     return result.asUser && gate.readsUser === true ? "the dry run was not sent as the operator's account" : undefined;
   };
   const open = new Map<Gate, { readonly kinds: Set<string>; readonly why: string }>();
-  const findings = checked.flatMap(({ object, checks }) => {
-    const { finding, isUncertain } = object;
-    if (isUncertain) return [uncertain(finding)];
-    const denial = checks.map(({ result }) => result).find((result) => result?.outcome === 'denied');
-    if (denial !== undefined && 'reason' in denial) {
-      return [
-        { action: 'fails', subject: finding.subject, summary: denial.reason, fields: finding.fields } as DraftFinding,
-      ];
-    }
-    let uncertainty: string | undefined;
-    for (const check of checks) {
-      for (const gate of check.gates) {
-        const why = uncertaintyOf(check, gate);
-        if (why === undefined) continue;
-        const kinds = open.get(gate)?.kinds ?? new Set();
-        open.set(gate, { kinds: kinds.add(pluralOf(check.write.object.kind)), why });
-        uncertainty ??= `${gate.name} may ${verbOf(gate)} ${check.requests === undefined ? 'its pods' : 'it'}; ${why}`;
+  const isSure = (check: Check): boolean =>
+    check.gates.every((gate) => uncertaintyOf(check, gate) === undefined) && !judges.gates.meetsOwnMutator(check.write);
+  const findings = checked
+    .flatMap((one) => withoutUndoneRestart(one, isSure))
+    .flatMap(({ object, checks }) => {
+      const { finding, isUncertain } = object;
+      if (isUncertain) return [uncertain(finding)];
+      const denial = checks.map(({ result }) => result).find((result) => result?.outcome === 'denied');
+      if (denial !== undefined && 'reason' in denial) {
+        return [
+          { action: 'fails', subject: finding.subject, summary: denial.reason, fields: finding.fields } as DraftFinding,
+        ];
       }
-    }
-    const judged = judges.harmless.judge(asMutated(object, checks) ?? finding);
-    const isSettled = uncertainty === undefined || isDisruptive(judged.action) || judged.action === 'unknown';
-    return [isSettled ? judged : uncertain(judged, uncertainty)];
-  });
+      let uncertainty: string | undefined;
+      for (const check of checks) {
+        for (const gate of check.gates) {
+          const why = uncertaintyOf(check, gate);
+          if (why === undefined) continue;
+          const kinds = open.get(gate)?.kinds ?? new Set();
+          open.set(gate, { kinds: kinds.add(pluralOf(check.write.object.kind)), why });
+          uncertainty ??= `${gate.name} may ${verbOf(gate)} ${check.requests === undefined ? 'its pods' : 'it'}; ${why}`;
+        }
+      }
+      const judged = judges.harmless.judge(asMutated(object, checks) ?? finding);
+      const isSettled = uncertainty === undefined || isDisruptive(judged.action) || judged.action === 'unknown';
+      return [isSettled ? judged : uncertain(judged, uncertainty)];
+    });
   const ofGates = [...open].flatMap(([gate, { kinds, why }]) => {
     const summary = `may ${verbOf(gate)} the writes to ${[...kinds].sort().join(', ')}; ${why}`;
     return gate.subject === undefined ? [] : [note('unknown', summary, gate.subject)];
@@ -104,7 +113,7 @@ function checksOf({ history, written }: ChangedObject, gates: AdmissionGates): C
     return { write, requests, gates: gates.of(write) };
   });
   const template = podTemplateOf(object);
-  const hasNewPods = isNew || templateChanges > 0 || Object(object).spec?.replicas > Object(before).spec?.replicas;
+  const hasNewPods = isNew || templateChanges > 0 || hasMoreReplicas(history);
   if (template === undefined || !hasNewPods || kindOf(object.apiVersion, object.kind) === undefined) return checks;
   const metadata = { namespace: object.metadata.namespace ?? '', labels: template.metadata?.labels ?? {} };
   const write = { object: { apiVersion: 'v1', kind: 'Pod', metadata }, resource: 'pods', operation: 'CREATE' } as const;
@@ -128,13 +137,39 @@ async function askServer(checks: readonly Check[], { dryRun, obstacleTo, ownWebh
   }
 }
 
+/**
+ * A mutator of the cluster may turn the applied pod template back into the present one, as GKE Autopilot does with small requests. If the
+ * object's only write came back like that, no pods restart, and the response is judged instead. Empty if nothing else changes.
+ */
+function withoutUndoneRestart({ object, checks }: Checked, isSure: (check: Check) => boolean): readonly Checked[] {
+  const { history, written, finding } = object;
+  const [only, ...others] = checks.filter(({ requests }) => requests !== undefined);
+  const returned = only?.result?.outcome === 'accepted' ? only.result.object : undefined;
+  if (finding.action !== 'restarts' || only === undefined || returned === undefined) return [{ object, checks }];
+  const isBelieved = others.length === 0 && only.gates.some(({ mutates }) => mutates) && isSure(only);
+  if (!isBelieved || !sameJson(podTemplateOf(history.before), podTemplateOf(returned))) return [{ object, checks }];
+  const actual = { ...endingIn(history, returned), between: [] };
+  const rest = objectFinding(actual, written);
+  if (rest === undefined) return [];
+  return [{ object: { ...object, history: actual, finding: rest }, checks: hasMoreReplicas(actual) ? checks : [only] }];
+}
+
+function hasMoreReplicas({ before, last }: ObjectHistory): boolean {
+  return Object(last).spec?.replicas > Object(before).spec?.replicas;
+}
+
 /** The finding for the object that the real server returned, if a webhook or policy may have changed it. */
 function asMutated({ history, written, finding }: ChangedObject, checks: readonly Check[]): DraftFinding | undefined {
   const { result, gates = [] } = checks.find(({ write }) => !write.resource.includes('/')) ?? {};
   if (result?.outcome !== 'accepted' || result.object === undefined || isDisruptive(finding.action)) return undefined;
   if (!gates.some(({ mutates }) => mutates) || !history.exists) return undefined;
-  const last = { ...result.object, status: Object(history.last).status };
+  return objectFinding(endingIn(history, result.object), written);
+}
+
+/** `history`, as if its write had the result that the real server has `returned`. */
+function endingIn(history: ObjectHistory, returned: KubeObject): ObjectHistory {
+  const last = { ...returned, status: Object(history.last).status };
   const templateChanges = Number(!sameJson(podTemplateOf(history.before), podTemplateOf(last)));
   const fewestReplicas = Object(last).spec?.replicas ?? history.fewestReplicas;
-  return objectFinding({ ...history, last, templateChanges, fewestReplicas }, written);
+  return { ...history, last, templateChanges, fewestReplicas };
 }
