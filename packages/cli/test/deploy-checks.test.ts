@@ -6,6 +6,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { Cluster, resourceOf, titleOf } from '../src/commands/installation/cluster.ts';
 import { isConfiguration, isCrd, otherInstallations } from '../src/commands/installation/installation.ts';
 import { inventoryLabel, inventoryOf } from '../src/commands/installation/inventory.ts';
+import { missingSourcesAdvice } from '../src/commands/installation/missing-sources.ts';
 import { assertNamespaces, checkedRollout } from '../src/commands/installation/preflight.ts';
 import { assertServerVersion } from '../src/commands/server-version.ts';
 import { uninstall } from '../src/commands/installation/uninstall/uninstall.ts';
@@ -325,4 +326,15 @@ describe('a failed rollout', () => {
       'shop:1',
     ]);
   });
+});
+
+it('names the namespace to create before a first deploy whose pods need a Secret in it', async () => {
+  await using t = await simulatedCluster();
+  const envFrom = [{ secretRef: { name: 'keys' } }, { configMapRef: { name: 'extra', optional: true } }];
+  const env = [{ name: 'URL', valueFrom: { configMapKeyRef: { name: 'urls', key: 'db' } } }];
+  expect(await missingSourcesAdvice({ env, envFrom }, 'shop', t.cluster)).toMatch(
+    /run kubectl create namespace shop, and create Secret keys, ConfigMap urls there$/,
+  );
+  expect(await missingSourcesAdvice({ env, envFrom }, 'default', t.cluster)).toBeUndefined();
+  expect(await missingSourcesAdvice({ envFrom: envFrom.slice(1) }, 'shop', t.cluster)).toBeUndefined();
 });

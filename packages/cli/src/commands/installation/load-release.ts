@@ -15,6 +15,7 @@ import { messageOf } from '../command.ts';
 import { literalVariables, loadWithEnvironment, variableList, withEnvironment } from '../manifest-options.ts';
 import { HandlerProcess } from '../plan/handler-process.ts';
 import { type Cluster, ignoring } from './cluster.ts';
+import { missingSourcesAdvice } from './missing-sources.ts';
 
 /**
  * Returns the operator's kinds and warnings, and a function that makes the manifests for an image. The module also sees the user's shell, so a second
@@ -44,13 +45,14 @@ export async function loadManifests(
   const sources = { metadata: { namespace }, spec: { template: { spec: { containers: [{ env, envFrom }] } } } };
   const { variables, objects, unresolved } = await environmentOf(sources as unknown as KubeObject, find);
   const inPod = <T>(work: () => Promise<T>): Promise<T> => withEnvironment(variables, options, work);
-  const operator = await inPod(() => loadWithEnvironment(file, options)).catch((cause: unknown) => {
+  const operator = await inPod(() => loadWithEnvironment(file, options)).catch(async (cause: unknown) => {
     const mask = new SecretMask();
     for (const object of objects) mask.addObject(object);
     const why =
       namespace === undefined
-        ? 'pass --name or --namespace, so that the command can read them'
-        : `the command could not read them in the namespace ${namespace}`;
+        ? 'pass --name or --namespace, so that the command can read them; before a first deploy, create that namespace and them'
+        : ((await missingSourcesAdvice(options, namespace, cluster)) ??
+          `the command could not read them in the namespace ${namespace}`);
     const hint = `\nThe module was loaded without the pods' variables from Secrets and ConfigMaps (--env-from); ${why}. A placeholder in your shell works too.`;
     throw new CommandError('MODULE_INVALID', mask.text(messageOf(cause)) + (unresolved.size === 0 ? '' : hint));
   });

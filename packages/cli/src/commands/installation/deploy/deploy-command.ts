@@ -12,6 +12,7 @@ import { platformOfNodes } from './image-platform.ts';
 import { buildAndPush } from './image.ts';
 import { isConfiguration, nameOf, readInstallation, type Release, releaseOf } from '../installation.ts';
 import { loadManifests } from '../load-release.ts';
+import { missingSourcesAdvice } from '../missing-sources.ts';
 import { withMissingPermissions } from '../permissions.ts';
 import { assertNamespaces } from '../preflight.ts';
 import { assertDeployable } from '../refusals.ts';
@@ -42,6 +43,9 @@ async function deploy(args: DeployArguments, output: Output, signal: AbortSignal
   const subject = bundle.objects.some(isConfiguration) ? 'an operator with webhooks' : 'the operator';
   assertServerVersion(version, oldestKubernetes(bundle.objects), subject);
   await assertNamespaces(unbuilt, cluster);
+  // Only a warning, because a controller may fill each new namespace.
+  const advice = await missingSourcesAdvice(args.manifests, nameOf(unbuilt.workload).namespace, cluster);
+  if (advice !== undefined) cluster.session.warn(advice);
 
   // Going back removes what this release has added. Without flags, it cannot remove a setting that the user forgets to repeat.
   const accept = args.isConfigured ? ['--accept', 'lost-settings'] : [];
