@@ -11,6 +11,7 @@ import { checkout } from './empty-project.ts';
 const files = {
   'package.json': '{ "type": "module" }',
   'tsconfig.json': '{ "compilerOptions": { "types": [] }, "files": ["src/greeting.ts"] }',
+  'k8sop.config.ts': `export default { env: { PATH: '/bin', DOMAIN: 'production' }, targets: { eu: { env: { REGION: 'eu' }, envFrom: [{ secretRef: { name: 'keys' } }] } } };`,
   'src/greeting.ts': "export const greeting: string = 'hello';",
   'src/operator.ts': `import { customResource, Operator, Type } from 'k8sop';
     import { Container, Deployment, Secret } from 'k8sop/builders';
@@ -79,5 +80,21 @@ it('shows admissions, masked values, type errors, removed samples and a loop, an
     /default\/shop is in a loop: each reconcile changes env AT of Deployment shop.*\n {2}apply the same/,
   );
   expect(await dev.interrupt()).toEqual([0, null]);
-  expect(dev.output).not.toMatch(/s3cr3t|Waiting for the debugger/);
+  expect(dev.output).not.toMatch(/s3cr3t|Waiting for the debugger|production/);
+  expect(dev.output.match(/does not set: .*?;/g)).toEqual(['does not set: DOMAIN, REGION, the keys of Secret keys;']);
 }, 300_000);
+
+it.each(['throw new Error("no IMAGE")', 'process.exit(1)'])(
+  'runs the operator although the configuration has %s',
+  async (code) => {
+    const folder = await createProject();
+    await writeFile(join(folder, 'k8sop.config.ts'), code);
+    await using dev = new DevSession(folder, [
+      '--conditions=@k8sop/source',
+      join(checkout, 'packages/cli/src/bin/k8sop.ts'),
+    ]);
+    await dev.prints(/default\/shop reconciled/);
+    expect(dev.output).toContain('cannot check whether the variables of the configuration are set');
+  },
+  120_000,
+);

@@ -11,6 +11,7 @@ const allCommands: Commands = {
   migrate: async () => (await import('./migrate.ts')).migrateCommand,
   dev: async () => (await import('./dev/dev.ts')).devCommand,
   operate: async () => (await import('./dev/dev-operator.ts')).operateCommand, // started by dev
+  'unset-variables': async () => (await import('./dev/unset-variables.ts')).unsetVariablesCommand, // started by dev
   manifests: async () => (await import('./manifests.ts')).manifestsCommand,
   deploy: async () => (await import('./installation/deploy/deploy-command.ts')).deployCommand,
   uninstall: async () => (await import('./installation/uninstall/uninstall-command.ts')).uninstallCommand,

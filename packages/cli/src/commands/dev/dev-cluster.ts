@@ -63,6 +63,7 @@ export class DevCluster implements AsyncDisposable {
     const api = await startApiServer({
       auth: 'rbac',
       workloads: true,
+      serviceAccounts: true,
       onChange: ({ after }) => after && onStored?.(after as KubeObject),
       tokens: { developer: { name: 'developer', groups: ['system:masters'] }, operator: { name: 'operator' } },
     });

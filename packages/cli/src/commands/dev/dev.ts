@@ -16,6 +16,7 @@ import { ReconcileLog } from './reconcile-log.ts';
 import { Samples } from '../samples.ts';
 import { SourceWatch } from './source-watch.ts';
 import { TypeCheck } from './type-check.ts';
+import { unsetVariablesWarnings } from './unset-variables.ts';
 import { ValueMask } from './value-mask.ts';
 
 export const devCommand: Command = {
@@ -23,7 +24,8 @@ export const devCommand: Command = {
 
 Starts a Kubernetes API server on this machine, installs the operator's CRDs, applies the samples and runs the operator.
 It prints KUBECONFIG=… for your kubectl, each admission, and each reconcile with its triggers and the values that it changed.
-In changes, the values of Secrets are masked. Each save restarts the operator, and checks the types if the project has TypeScript.
+In changes, the values of Secrets are masked. Saving a module, or any file of src, restarts the operator, and checks the types
+if the project has TypeScript. The operator gets the variables of your shell, and not those of k8sop.config.ts.
 A sample is applied again only when it or a CRD changes, so your edits with kubectl persist. An invalid sample is reported
 and skipped. Workloads become ready on a simulated node; no container runs.
 
@@ -61,6 +63,7 @@ RBAC permissions that k8sop manifests would grant.
     const stop = interruption();
     const stopped = once(stop, 'abort').then(() => 'stopped' as const);
 
+    const unsetVariables = unsetVariablesWarnings(file);
     const mask = new ValueMask();
     await using cluster = await DevCluster.start((object) => mask.addStored(object));
     const [port, webhookPort] = await Promise.all([freePort(), freePort()]);
@@ -69,6 +72,7 @@ RBAC permissions that k8sop manifests would grant.
     sources.add(resolve(file));
     output.out(`KUBECONFIG=${cluster.kubeconfig}\n`);
     const warn = (message: string): void => output.err(`k8sop dev: ${message}\n`);
+    for (const warning of await unsetVariables) warn(warning);
     using types = new TypeCheck(file, warn);
     let log = new ReconcileLog(mask);
     const printTree = async (): Promise<void> => {
@@ -129,6 +133,7 @@ RBAC permissions that k8sop manifests would grant.
     using _keys = onEnter(() => printTree().catch((error: unknown) => warn(messageOf(error))), output);
     while (!stop.aborted) {
       log = new ReconcileLog(mask, log);
+      await sources.addSourceFolder(resolve(file));
       await using operator = new OperatorProcess(file, host, log);
       types.start();
       const saved = sources.saved();
