@@ -30,6 +30,10 @@ class Project implements AsyncDisposable {
     for (const name of contexts) await this.#run('kubectl', 'config', 'set-context', name, '--cluster=c', '--user=u');
   }
 
+  write(file: string, text: string): Promise<void> {
+    return writeFile(join(this.#folder, file), text);
+  }
+
   async edit(file: string, from: string | RegExp, to: string): Promise<void> {
     const path = join(this.#folder, file);
     const before = await readFile(path, 'utf8');
@@ -60,6 +64,14 @@ async function configure(project: Project, { name, objectNamespace }: Install): 
   targets: ${JSON.stringify(targets)},`;
   await project.edit('k8sop.config.ts', /image: .*/, settings);
   await project.edit('src/operator.ts', "'example.com'", `'${name}.example.com'`);
+  // A pod starts only if its image has the file beside the code, and lacks the key.
+  await project.write('src/welcome.md', 'Welcome');
+  await project.write('src/local.key', 'secret');
+  const reads = `import { existsSync, readFileSync } from 'node:fs';
+readFileSync(new URL('./welcome.md', import.meta.url));
+if (process.pid === 1 && existsSync(new URL('./local.key', import.meta.url))) throw new Error('the image has a key');
+`;
+  await project.edit('src/operator.ts', /^/, reads);
   await project.edit('src/operator.ts', '.deployAs(', ".namespaces(process.env['WATCH'] ?? 'default').deployAs(");
 }
 
