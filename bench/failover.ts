@@ -19,8 +19,13 @@
  *
  * Repeated short lapses of the lease would raise the timeouts, so a freeze or a partition lasts for over a second.
  * `--stalls` measures after such a raise: it first freezes all replicas twice for that many ms. `raisedToMs` is the
- * election timeout of the last raise. The start of a replica can stall its peers on a small host, and so cause one too.
- * Without `--stalls`, the failovers after a raise are reported in `afterRaise`, and count for no other figure.
+ * longest raised election timeout that a round began with. Without `--stalls`, a raise misses a gate; the failovers after
+ * it are reported in `afterRaise`, and count for no other figure. `strayLapses` counts the lapses that no fault caused,
+ * and stderr names the step in which each ended.
+ *
+ * All processes share this host, so a process that starts can stall the leader, which would count as a lapse. The load
+ * and the other replicas are therefore paused while a replica loads its code, and during each round of etcd. Such a pause
+ * also lasts for over a second, and is over before the wait that precedes the next fault.
  */
 import { randomInt } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
@@ -32,9 +37,9 @@ import { type FailoverSteps, stepNames, stepsOf, storyOf } from '../e2e/harness/
 import { LateWrites } from '../e2e/harness/late-writes.ts';
 import { enterNetwork } from '../e2e/harness/network.ts';
 import { type Quantiles, quantilesOf } from '../e2e/harness/quantiles.ts';
-import type { Replica } from '../e2e/harness/replica.ts';
+import type { LogLine, Replica } from '../e2e/harness/replica.ts';
 import { Stage } from '../e2e/harness/stage.ts';
-import { createWebApps, startLoad } from '../e2e/harness/steady-load.ts';
+import { createWebApps, startLoad, type SteadyLoad } from '../e2e/harness/steady-load.ts';
 import { takeOver } from '../e2e/harness/take-over.ts';
 import { EtcdCluster, type EtcdTimeouts, etcdVersion } from './failover-etcd.ts';
 
@@ -95,6 +100,10 @@ const version = variants.includes('crash') ? etcdVersion() : undefined;
 const etcdMs: number[] = [];
 const late = new LateWrites();
 let raisedToMs: number | undefined;
+let strayLapses = 0;
+/** What the benchmark is doing, for the report of a stray lapse. */
+let doing = 'the start';
+let load: SteadyLoad | undefined;
 const stage = await Stage.open({
   program: fileURLToPath(new URL('./timed-operator.ts', import.meta.url)),
   env: { ELECTION_TIMEOUT_MS: String(electionTimeoutMs) },
@@ -104,7 +113,7 @@ const stage = await Stage.open({
   signal: over,
   onLine: (line) => {
     late.hear(line);
-    if (line.msg === 'raft: raising the timeouts after repeated lapses') raisedToMs = Number(line['electionTimeoutMs']);
+    noteLapse(line);
   },
 });
 const busy = saturate ? new Worker('for (;;);', { eval: true }) : undefined;
@@ -123,22 +132,24 @@ try {
 report();
 
 async function measure(): Promise<void> {
-  await stage.startAll();
-  await stage.awaitVoters(3);
-  await createWebApps(stage.api, objects);
-  if (stallMs !== undefined) await stallTwice(stallMs);
   const etcd = version === undefined ? undefined : await EtcdCluster.start(etcdTimeouts, over);
   try {
+    etcd?.pause();
+    await stage.startAll();
+    await stage.awaitVoters(3);
+    await createWebApps(stage.api, objects);
+    if (stallMs !== undefined) await stallTwice(stallMs);
     for (; complete < rounds; complete++) {
-      etcd?.pause();
-      await underLoad(async () => {
-        for (const variant of variants) await once(variant);
-      });
+      for (const variant of variants) await once(variant);
       if (etcd === undefined) continue;
-      await etcd.resume();
-      etcdMs.push(await etcd.crash());
+      await whilePaused(async () => {
+        await etcd.resume();
+        etcdMs.push(await etcd.crash());
+        etcd.pause();
+      });
     }
   } finally {
+    await pauseLoad();
     await etcd?.[Symbol.asyncDispose]();
   }
 }
@@ -152,20 +163,53 @@ async function stallTwice(ms: number): Promise<void> {
   }
 }
 
-/** Either cluster is measured while the other one is idle. */
-async function underLoad(work: () => Promise<void>): Promise<void> {
-  const load = startLoad(stage.api, { objects, everyMs });
+async function pauseLoad(): Promise<void> {
+  await load?.stop();
+  load = undefined;
+}
+
+/** Pauses the load and the running replicas, for so long that the lapse of the lease raises nothing. */
+async function whilePaused(work: () => Promise<void>): Promise<void> {
+  await pauseLoad();
+  const paused = stage.replicas.filter(({ running }) => running);
+  for (const replica of paused) replica.signal('SIGSTOP');
   try {
-    await work();
+    await Promise.all([work(), sleepMs(longFaultMs)]);
   } finally {
-    await load.stop();
+    for (const replica of paused) replica.signal('SIGCONT');
   }
 }
 
+/** The election timeout in force. Waits until the replica has loaded its code and started its Raft node. */
+async function timeoutOf(replica: Replica): Promise<number> {
+  for (; ; await sleepMs(50)) {
+    const response = await fetch(`${await replica.probeUrl()}/raft`, { signal: over });
+    const text = await response.text();
+    if (response.ok) return (JSON.parse(text) as { electionTimeoutMs: number }).electionTimeoutMs;
+  }
+}
+
+function noteLapse({ msg, ordinal, gapMs }: LogLine): void {
+  if (!msg.startsWith('raft: the lease lapsed') || Number(gapMs) >= longFaultMs) return;
+  if (stallMs !== undefined && doing === 'the start') return;
+  strayLapses += 1;
+  console.error(`stray lapse of ${Number(gapMs)} ms on replica ${ordinal} during ${doing}`);
+}
+
+/** Asks the leader, because a raise for late ticks logs nothing. */
+async function noteRaise(): Promise<void> {
+  const inForceMs = await timeoutOf(await stage.awaitLeader());
+  if (inForceMs > (raisedToMs ?? electionTimeoutMs)) raisedToMs = inForceMs;
+}
+
 async function once(variant: Variant): Promise<void> {
+  doing = `the wait before ${variant}`;
+  await noteRaise();
+  load ??= startLoad(stage.api, { objects, everyMs });
   await stage.server.collectGarbage();
   await sleepMs(randomInt(...settledMs));
   over.throwIfAborted();
+  doing = variant;
   const act = { crash: kill, sigterm: end, sigstop: freeze, partition: isolate }[variant];
   const isAfterRaise = stallMs === undefined && raisedToMs !== undefined;
   const seen = await takeOver(stage, act);
@@ -184,6 +228,7 @@ async function once(variant: Variant): Promise<void> {
 }
 
 async function recover(variant: Variant, replica: Replica): Promise<void> {
+  doing = `the recovery after ${variant}`;
   if (variant === 'sigstop') {
     await sleepMs(longFaultMs);
     replica.signal('SIGCONT');
@@ -191,7 +236,11 @@ async function recover(variant: Variant, replica: Replica): Promise<void> {
     await sleepMs(longFaultMs);
     stage.network.heal(replica.ordinal, 'peers');
   } else {
-    await stage.restart(replica.ordinal);
+    await replica.ended();
+    await whilePaused(async () => {
+      await stage.startAgain(replica.ordinal);
+      await timeoutOf(replica);
+    });
   }
   await replica.ready(over);
   await stage.awaitVoters(3);
@@ -209,6 +258,7 @@ function report(): void {
     [...afterRaiseMs].map(([variant, ms]) => [variant, { rounds: ms.length, ...quantilesOf(ms) }]),
   );
   const missed = [...results].flatMap(([variant, { failoverMs }]) => missedGates(variant, quantilesOf(failoverMs)));
+  if (gated && raisedToMs !== undefined) missed.push(`the election timeout was raised to ${raisedToMs} ms`);
   if (complete < rounds) missed.push(`interrupted after ${complete} of ${rounds} rounds`);
   const setting = {
     storage,
@@ -232,6 +282,7 @@ function report(): void {
       overlaps: overlaps.length,
       flagged,
       late: late.count,
+      strayLapses,
       missed,
     }),
   );

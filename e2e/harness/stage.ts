@@ -171,13 +171,18 @@ export class Stage implements AsyncDisposable {
 
   /** After a replica has exited: starts it and waits until it is ready. Without a disk it is a new member. */
   async restart(ordinal: number): Promise<void> {
+    await this.startAgain(ordinal);
+    await this.replica(ordinal).ready(this.signal);
+  }
+
+  /** As `restart`, but does not wait until it is ready. */
+  async startAgain(ordinal: number): Promise<void> {
     const replica = this.replica(ordinal);
     const { dnsLagMs } = this.#options;
     await replica.ended();
     if (dnsLagMs !== undefined) this.dns.move(`${operatorName}-${ordinal}`, this.network.move(ordinal), dnsLagMs);
     if (this.#options.disk === false) await this.wipe(ordinal);
     replica.start();
-    await replica.ready(this.signal);
   }
 
   /**
