@@ -24,10 +24,10 @@ describe('serviceAccounts', () => {
     .owns(Namespace, ConfigMap);
 
   it.for([
-    [true, ['default']],
-    [undefined, []],
-  ] as const)('with %s, a new namespace has the accounts %j', async ([serviceAccounts, names]) => {
-    await using t = await testOperator(provisioner, { within, serviceAccounts });
+    [{ serviceAccounts: true }, ['default']],
+    [{}, []],
+  ] as const)('with %j, a new namespace has the accounts %j', async ([option, names]) => {
+    await using t = await testOperator(provisioner, { within, ...option });
     await t.apply(blue);
     await t.until(ConfigMap, 'plan', undefined, { namespace: 'blue' });
     await t.idle();
@@ -53,7 +53,7 @@ it('names a kind whose CRD is missing, and the option definitions, in each call'
     () => t.get(Monitor, 'shop'),
     () => t.list(Monitor),
     () => t.delete(Monitor, 'shop'),
-    () => t.setStatus(Monitor, 'shop', {}),
+    () => t.setStatus(Monitor, 'shop', {} as never),
   ];
   for (const call of calls) await expect(call()).rejects.toThrow(/CRD of Monitor .* `definitions`/);
 });
