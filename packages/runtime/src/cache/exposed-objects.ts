@@ -49,10 +49,11 @@ export function copyForAuthor<T extends KubeObject>(object: T): T {
 /** Runs on every reconcile, and is five times faster than a JSON round trip. `value` is plain JSON. */
 function copyOf(value: object): object {
   if (Array.isArray(value)) return value.map((item: unknown) => (isNested(item) ? copyOf(item) : item));
-  const copy: Record<string, unknown> = { ...value };
+  // Filling an empty object is faster than a spread, but only a spread copies a key `__proto__`.
+  const copy: Record<string, unknown> = Object.hasOwn(value, '__proto__') ? { ...value } : {};
   for (const name in value) {
     const held = (value as Record<string, unknown>)[name];
-    if (isNested(held)) copy[name] = copyOf(held);
+    copy[name] = isNested(held) ? copyOf(held) : held;
   }
   return copy;
 }
