@@ -28,7 +28,7 @@ export const silentLogger: Logger = {
   child: () => silentLogger,
 };
 
-/** Whether `logger` has the method `debug` of `silentLogger`, so that nobody needs the fields of a debug line. */
-export function dropsDebug(logger: Logger): boolean {
-  return logger.debug === dropLine;
+/** Whether `logger` has the method of `silentLogger` for `level`, so that nobody needs the fields of such a line. */
+export function drops(logger: Logger, level: 'debug' | 'info'): boolean {
+  return logger[level] === dropLine;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { dropsDebug, type LogFields, type Logger, silentLogger } from './logger.ts';
+import { drops, type LogFields, type Logger, silentLogger } from './logger.ts';
 import { unfailingLogger } from './unfailing-logger.ts';
 
 /** Accepts only JSON values, and tags Errors, as pino does. */
@@ -76,5 +76,5 @@ describe('unfailingLogger', () => {
 
 it('shows whether its logger drops debug lines, so that their fields need not be built', () => {
   const loggers = [silentLogger, { ...silentLogger, debug: () => {} }];
-  expect(loggers.map((logger) => dropsDebug(unfailingLogger(logger)))).toEqual([true, false]);
+  expect(loggers.map((logger) => drops(unfailingLogger(logger), 'debug'))).toEqual([true, false]);
 });

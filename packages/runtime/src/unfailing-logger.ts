@@ -3,7 +3,7 @@
  * properties throw when read; a line that reports a failure must not become a failure of its own.
  */
 import { types } from 'node:util';
-import { dropLine, dropsDebug, type LogFields, type Logger } from './logger.ts';
+import { dropLine, drops, type LogFields, type Logger } from './logger.ts';
 
 type Level = 'debug' | 'info' | 'warn' | 'error';
 
@@ -16,15 +16,13 @@ export function unfailingLogger(logger: Logger): Logger {
 
 class UnfailingLogger implements Logger {
   readonly debug: Logger['debug'];
+  readonly info: Logger['info'];
   readonly #logger: Logger;
 
   constructor(logger: Logger) {
     this.#logger = logger;
-    this.debug = dropsDebug(logger) ? dropLine : (message, fields) => this.#write('debug', message, fields);
-  }
-
-  info(message: string, fields?: LogFields): void {
-    this.#write('info', message, fields);
+    this.debug = this.#writerOf('debug');
+    this.info = this.#writerOf('info');
   }
 
   warn(message: string, fields?: LogFields): void {
@@ -41,6 +39,11 @@ class UnfailingLogger implements Logger {
     } catch {
       return this;
     }
+  }
+
+  /** Keeps visible that a level is dropped. */
+  #writerOf(level: 'debug' | 'info'): Logger['debug'] {
+    return drops(this.#logger, level) ? dropLine : (message, fields) => this.#write(level, message, fields);
   }
 
   #write(level: Level, message: string, fields: LogFields | undefined): void {

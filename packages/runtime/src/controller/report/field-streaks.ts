@@ -49,7 +49,7 @@ export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcil
   const counted = countedChildren(reconcile);
   if (streaks.length === 0 && counted.length === 0) return streaks;
   const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
-  const changed = changedFields(reconcile).filter((field) => !isNumber(field));
+  const changed = changedFields(reconcile, (field) => !isNumber(field));
   // An apply that races with the child's own controller has an unknown effect.
   const unknown = written.filter(({ action }) => action === 'unknown').map((object) => titleOf(object, key));
   const lasts = (streak: Streak): boolean =>
@@ -69,9 +69,9 @@ export function nextStatusStreaks(streaks: readonly Streak[], reconcile: Reconci
   const { triggers, nowMs, wallMs } = reconcile;
   if (triggers.some(isTimer)) return streaks;
   const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
-  const grown = changedFields(reconcile)
-    .filter((field) => field.path.startsWith('status.') && changesTime(field, wallMs))
-    .map((field) => ({ expiresAtMs: nowMs + statusWindowMs, ...grow(live, field), isVolatile: true }));
+  const grown = changedFields(reconcile, (field) => field.path.startsWith('status.') && changesTime(field, wallMs)).map(
+    (field) => ({ expiresAtMs: nowMs + statusWindowMs, ...grow(live, field), isVolatile: true }),
+  );
   return longestFirst(grown, live);
 }
 
@@ -97,8 +97,13 @@ function countedChildren({ key, triggers, written }: Reconcile): readonly string
   return triggers.filter((trigger) => isOfOtherObject(trigger) && isWritten(trigger)).map((one) => titleOf(one, key));
 }
 
-function changedFields({ key, written }: Reconcile): readonly ChangedField[] {
-  return written.flatMap((object) => object.fields.map((field) => ({ ...field, subject: titleOf(object, key) })));
+function changedFields(
+  { key, written }: Reconcile,
+  isWanted: (field: FieldChange) => boolean,
+): readonly ChangedField[] {
+  return written.flatMap((object) =>
+    object.fields.filter(isWanted).map((field) => ({ ...field, subject: titleOf(object, key) })),
+  );
 }
 
 /** The streak of `field`, one longer. It holds no value. */

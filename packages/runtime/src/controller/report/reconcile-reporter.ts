@@ -1,6 +1,6 @@
 /** Makes the report of each reconcile of one controller, and shows it: in the log, and to `k8sop dev`. */
 import { channel } from 'node:diagnostics_channel';
-import { dropsDebug, type Logger } from '../../logger.ts';
+import { drops, type Logger } from '../../logger.ts';
 import { describeFields, fieldName } from '../../object/field-changes.ts';
 import { formatKey, parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
@@ -117,7 +117,7 @@ export class ReconcileReporter {
   /** Logs a reconcile that returned. `FailureReport` logs the others. */
   log(ending: Ending): void {
     const { logger } = this.#ports;
-    if (ending.written.length === 0 && dropsDebug(logger)) return;
+    if (drops(logger, 'debug') && (ending.written.length === 0 || drops(logger, 'info'))) return;
     const report = this.reportOf(ending);
     if (hasChangedObjects(report)) logger.info('reconciled', logFieldsOf(report));
     else logger.debug('reconciled', { ...logFieldsOf(report), ...notFoundFieldsOf(report) });
