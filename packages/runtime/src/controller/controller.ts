@@ -147,7 +147,10 @@ export class Controller {
       orphans: this.#orphans,
       triggerWatches: this.#triggerWatches,
       discoveredKinds: new DiscoveredKinds(this.#triggerWatches),
-      childCaches: () => [...this.#sources.owned, ...this.#triggerWatches.childCaches],
+      childCaches: () =>
+        this.#triggerWatches.isEmpty
+          ? this.#sources.owned
+          : [...this.#sources.owned, ...this.#triggerWatches.childCaches],
     };
     const pause: Pause = new Pause(environment);
     const loops = new LoopDetector({ ...environment, sources: this.#sources });

@@ -75,7 +75,7 @@ export class ObjectApplier {
     const isChild = options.owned !== false && !isSelfOrOwner(desired, this.#object);
     if (!isChild && options.owned !== false) this.#assertNoOwnerInGroups(desired);
     if (!isChild) return this.#applyUnowned(target, options);
-    return this.#applyChild(target, options, this.#children.kept.stateOf(desired));
+    return await this.#applyChild(target, options, this.#children.kept.stateOf(desired));
   }
 
   /** Users write both the manifests and their object's owner references. Together, these would bypass the rules for children. */
@@ -98,7 +98,7 @@ export class ObjectApplier {
     const result = await admission.run((checks) => this.#send({ ...target, desired: child.desired }, options, checks));
     switch (result.type) {
       case 'applied':
-        return this.#finish(child, admission, result);
+        return await this.#finish(child, admission, result);
       case 'keptByHand':
         return this.#applyChild(target, options, result.present);
       case 'orphaned': // owning it again would delete it with the owner
@@ -121,13 +121,18 @@ export class ObjectApplier {
 
   async #finish(child: PlannedChild, admission: ChildAdmission, applied: Applied): Promise<KubeObject> {
     const { spec, replacement, formerChildren } = this.#environment;
+    const { advice } = this.#reconcile;
     const { kind, desired, keeps } = child;
     const object = await this.#children.kept.afterApply({ kind, seen: applied.object }, keeps);
     if (child.onImmutable !== 'fail') replacement.created(object);
     if (!isWatchedWhole(spec, kind)) formerChildren.note(object);
-    await this.#reportChild(kind, object, applied.takeover);
-    await admission.addToInventory(); // also after an apply that was not sent, in case the annotation was removed
-    if (child.isOursToDelete) await this.#reconcile.advice.onChildElsewhere(kind, desired.metadata.namespace);
+    if (applied.takeover !== undefined) await this.#reportTakeover(object, applied.takeover);
+    advice.onChild(kind);
+    const missed = advice.missedSelectors(kind, object);
+    if (missed.length > 0) await this.#reportUnwatched(object, missed);
+    // Also after an apply that was not sent, in case the annotation was removed.
+    if (child.inventory !== undefined) await admission.addToInventory();
+    if (child.isOursToDelete) await advice.onChildElsewhere(kind, desired.metadata.namespace);
     return object;
   }
 
@@ -143,14 +148,6 @@ export class ObjectApplier {
       return replacement.replace({ kind, desired, present, actor, onImmutable, rejection }, this.#reconcile.write);
     if (isImmutable(rejection)) this.#reconcile.advice.onImmutableChild(kind);
     throw rejection;
-  }
-
-  async #reportChild(kind: ResourceKind, child: KubeObject, takeover: Takeover | undefined): Promise<void> {
-    const { advice } = this.#reconcile;
-    if (takeover !== undefined) await this.#reportTakeover(child, takeover);
-    advice.onChild(kind);
-    const missed = advice.missedSelectors(kind, child);
-    if (missed.length > 0) await this.#reportUnwatched(child, missed);
   }
 
   /** An apply to the reconciled object carries its UID, so that it neither recreates the object nor changes a successor. */
