@@ -85,7 +85,9 @@ function runTests(): number {
   const recordings = resolve(import.meta.dirname, '../../../shared/conformance');
   const isElsewhere = 'K8SOP_RULES' in process.env || 'K8SOP_STATES' in process.env;
   if (!isElsewhere && !existsSync(recordings)) {
-    fail(`no recordings in ${recordings}; npm run fidelity compares with a running control plane instead`);
+    fail(
+      `these tests need recordings of real servers, which are not part of the repository (looked in ${recordings}); run npm run fidelity, which compares with a running control plane instead`,
+    );
   }
   const reporters = ['--reporter=default', '--reporter=json', '--outputFile.json=results/conformance.json'];
   return spawnSync('vitest', ['run', '--project=conformance', ...reporters], { stdio: 'inherit' }).status ?? 1;

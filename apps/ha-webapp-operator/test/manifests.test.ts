@@ -1,4 +1,4 @@
-/** The manifests against a real API server, and what high availability needs of them. */
+/** The manifests against the embedded API server, and what high availability needs of them. */
 import { startApiServer } from '@k8sop/apiserver';
 import type { KubeObject, Manifests } from '@k8sop/builders';
 import { kindOf } from '@k8sop/builders/kinds';

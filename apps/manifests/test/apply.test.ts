@@ -1,5 +1,5 @@
 /**
- * The stack against a real API server: every object is accepted with server-side apply, and a second apply is a no-op.
+ * The stack against the embedded API server: every object is accepted with server-side apply, and a second apply is a no-op.
  */
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';

@@ -1,4 +1,4 @@
-/** A real API server on loopback, with a plain client beside the operator under test. */
+/** The embedded API server on loopback, with a plain client beside the operator under test. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

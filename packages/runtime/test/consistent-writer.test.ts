@@ -1,4 +1,4 @@
-/** Applies, patches and deletes of the consistency layer against a real API server. */
+/** Applies, patches and deletes of the consistency layer against the embedded API server. */
 import { manualClock } from '@k8sop/apiserver';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ConsistentWriter } from '../src/write/consistent-writer.ts';

@@ -1,4 +1,4 @@
-/** The client against a real API server over TLS sockets, faults included. */
+/** The client against the embedded API server over TLS sockets, faults included. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { isRuntimeError, RuntimeError } from '../src/errors.ts';
 import { type Leadership, unelectedLeadership } from '../src/leadership-gate.ts';

@@ -1,4 +1,4 @@
-/** Informers against a real API server over TLS sockets: every way a watch can fail. */
+/** Informers against the embedded API server over TLS sockets: every way a watch can fail. */
 import type { ApiServer } from '@k8sop/apiserver';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Change, Informer } from '../src/cache/informer.ts';

@@ -1,4 +1,4 @@
-/** Status writes beside other writers of the same status, against a real API server. */
+/** Status writes beside other writers of the same status, against the embedded API server. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ConsistentWriter } from '../src/write/consistent-writer.ts';
 import { OwnWrites } from '../src/write/own-writes.ts';

@@ -1,4 +1,4 @@
-/** The reconcile loop against a real server: triggers, retries, timeouts, reads, ownership, metrics. */
+/** The reconcile loop against the embedded API server: triggers, retries, timeouts, reads, ownership, metrics. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConfigMap, Container, Deployment, Service } from '@k8sop/builders';
 import {

@@ -1,4 +1,4 @@
-/** One test per defect of an earlier framework, each against a real server over HTTPS. */
+/** One test per defect of an earlier framework, each against the embedded API server over HTTPS. */
 import { ClusterRole, ConfigMap, Container, Deployment, PolicyRule, Service } from '@k8sop/builders';
 import { Action, Condition, type Context, customResource, Manager, Operator, RuntimeError } from '@k8sop/operator';
 import { testOperator } from '@k8sop/operator/testing';
