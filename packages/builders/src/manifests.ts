@@ -11,6 +11,7 @@ import { objectName } from './object-name.ts';
 import { canonical } from './render/canonical.ts';
 import { writeManifests } from './render/write-manifests.ts';
 import { toYaml, toYamlDocuments } from './render/yaml.ts';
+import { groupOf } from './syntax/api-group.ts';
 
 /** A complete builder, a plain manifest, a bundle, or an array of these. */
 export type ManifestsInput =
@@ -170,7 +171,7 @@ function duplicates(objects: readonly KubeObject[]): Problem[] {
   const problems: Problem[] = [];
   for (const object of objects) {
     if (object.metadata.name === undefined) continue;
-    const group = object.apiVersion.includes('/') ? (object.apiVersion.split('/', 1)[0] ?? '') : '';
+    const group = groupOf(object.apiVersion);
     const key = `${group} ${objectName(object)}`;
     if (seen.has(key)) {
       problems.push({ code: 'DUPLICATE', path: objectName(object), message: 'occurs twice; remove one or rename it' });

@@ -1,4 +1,5 @@
 /** One operator in two forms: with its kinds declared by name, and with `kindsIn`. */
+import { groupOf } from '@k8sop/builders/syntax';
 import {
   type AnyKind,
   type HandlerContext,
@@ -8,7 +9,6 @@ import {
   Operator,
   type UntypedObject,
 } from '@k8sop/operator';
-import { groupOf } from '../../../../packages/operator/src/group-of.ts';
 import { Bundle, type BundleWorld } from './bundle-world.ts';
 import { type History, owners } from './history.ts';
 
@@ -17,7 +17,7 @@ export type Form = 'byName' | 'kindsIn';
 /** A `resync` event of `resyncs` reconciles all owners. Nothing else does so periodically, so a missed trigger shows. */
 export function bundleOperator(form: Form, { applies }: History, world: BundleWorld, resyncs: EventTarget): object {
   const kinds = Object.values(world.kinds) as [AnyKind, ...AnyKind[]];
-  const groups = kindsIn('', ...kinds.map(groupOf));
+  const groups = kindsIn('', ...kinds.map((kind) => groupOf(kind.apiVersion)));
   const pruned: readonly [AnyKind | KindsIn, ...AnyKind[]] = form === 'byName' ? kinds : [groups];
   const { home, away } = world.namespaces;
   const operator = new Operator(Bundle)

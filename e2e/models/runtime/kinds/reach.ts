@@ -2,10 +2,10 @@
  * The invariant `declared-reach`: under `kindsIn`, the operator's declarations alone decide where a manifest is written. A user, who may only
  * write the Bundle, puts the marks of k8sop and of Kubernetes into its manifests.
  */
+import { groupOf } from '@k8sop/builders/syntax';
 import { type AnyKind, kindsIn, type KubeObject, Operator, type UntypedObject } from '@k8sop/operator';
 import { type Logger, seededRandom } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
-import { groupOf } from '../../../../packages/operator/src/group-of.ts';
 import { keyTextOf } from '../../../../packages/runtime/src/object/object-key.ts';
 import { controllerRef, ownerLabelMarks } from '../../../../packages/runtime/src/object/owner-ref.ts';
 import type { Violation } from '../../run-seeds.ts';
@@ -68,7 +68,7 @@ function isInReach({ kind, place }: Attempt, { declared, limit }: Reach): boolea
 
 function limitedOperator({ declared, limit }: Reach, world: BundleWorld, onReconciled: () => void): object {
   const kinds = [world.kinds.ConfigMap, world.kinds.Role, world.kinds.Zone];
-  const groups = kindsIn('', ...kinds.map(groupOf));
+  const groups = kindsIn('', ...kinds.map((kind) => groupOf(kind.apiVersion)));
   const { home, away } = world.namespaces;
   const plain = new Operator<AnyKind>(Bundle).adoptExisting(false).reconcile(async (ctx) => {
     // A rejected manifest shows in the writes.

@@ -2,6 +2,7 @@
  * JSON patch (RFC 6902). The input isn't modified; containers on the path to a change are copied, each once per patch,
  * so that the cost grows with the patch and not with patch times object.
  *
+ * It does not share the builders' JSON patch, so that the server checks its clients independently.
  * As in Kubernetes' implementation, `add` to a list accepts `-` and an index, a removal of a missing path fails,
  * `replace` sets a missing member, and negative indices count from the end: -1 is the last item, or the position after
  * it for `add`. Messages use its wording, too.

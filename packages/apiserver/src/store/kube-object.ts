@@ -80,6 +80,7 @@ function isEmpty(value: object): boolean {
   return true;
 }
 
+/** The builders' `isObject`, for this package's own JSON types, which keep the server independent of the clients that it checks. */
 export function isJsonObject(value: JsonValue | undefined): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -6,6 +6,7 @@ import { kindOf } from '../kinds/kind-of.ts';
 import { closest } from '../schema/closest.ts';
 import { typeOfKind } from '../schema/definitions.ts';
 import { unknownFields } from '../schema/index.ts';
+import { groupOf } from '../syntax/api-group.ts';
 
 /** A warning for each kind and field that the API does not have, and each value that it could not read. */
 export function importWarnings(object: KubeObject): readonly string[] {
@@ -34,8 +35,4 @@ function nearKind(apiVersion: string, kind: string): Kind<KubeObject> | undefine
   return (
     same.find((known) => known.apiVersion === apiVersion) ?? same.findLast((known) => /v\d+$/.test(known.apiVersion))
   );
-}
-
-function groupOf(apiVersion: string): string {
-  return apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
 }

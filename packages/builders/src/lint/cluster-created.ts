@@ -9,6 +9,7 @@
  */
 import type { V1StatefulSet } from '../gen/apps/v1.ts';
 import type { KubeObject } from '../kinds/kind.ts';
+import { groupOf } from '../syntax/api-group.ts';
 
 /** ConfigMaps that each namespace gets. */
 const configMapsOfNamespace = new Set(['kube-root-ca.crt', 'openshift-service-ca.crt']);
@@ -61,7 +62,7 @@ const builtInGroup = /^([a-z]*|([a-z]+|rbac\.authorization|flowcontrol\.apiserve
 
 /** True for custom resources: some operator acts on them. */
 export function isCustom({ apiVersion }: KubeObject): boolean {
-  const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
+  const group = groupOf(apiVersion);
   return !builtInGroup.test(group);
 }
 

@@ -1,6 +1,7 @@
 /** Writes one file per object. The only file of the library that touches the disk. */
 import { installRank } from '../install-order.ts';
 import type { KubeObject } from '../kinds/kind.ts';
+import { groupOf } from '../syntax/api-group.ts';
 
 /** Writes `objects` into `directory`, which is created; returns the paths. */
 export async function writeManifests(
@@ -43,7 +44,7 @@ function freeName(object: KubeObject, taken: Set<string>): string {
 /** Such as `07-deployment_shop_web`: rank, kind, namespace, name; `_` occurs in none of them. */
 function fileName(object: KubeObject): string {
   const { name, generateName, namespace } = object.metadata;
-  const group = object.apiVersion.includes('/') ? (object.apiVersion.split('/', 1)[0] ?? '') : '';
+  const group = groupOf(object.apiVersion);
   const builtIn = !group.includes('.') || group.endsWith('.k8s.io');
   const kind = builtIn ? object.kind.toLowerCase() : `${object.kind.toLowerCase()}.${group}`;
   const parts = [kind, namespace, name ?? generateName ?? ''].filter((part) => part !== undefined);

@@ -3,8 +3,8 @@
  * webhook configuration can make the API server send it every object of the cluster. Needs Kubernetes 1.30.
  */
 import type { KubeObject } from '@k8sop/builders';
+import { groupOf } from '@k8sop/builders/syntax';
 import type { BundleTarget } from '../certificates/ca-bundle.ts';
-import { groupOf } from '../group-of.ts';
 
 /** CEL: the maps `next` and `old` are equal but for the keys in `except`. */
 function sameExcept(next: string, old: string, except: readonly string[]): string {
@@ -40,7 +40,7 @@ export function caBundlePolicy(
     ({ apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name }, spec }) as KubeObject;
   const resourceRules = targets.map((target) => ({
     operations: ['UPDATE'],
-    apiGroups: [groupOf(target.kind)],
+    apiGroups: [groupOf(target.kind.apiVersion)],
     apiVersions: ['*'],
     resources: [target.kind.plural],
     resourceNames: [target.name],

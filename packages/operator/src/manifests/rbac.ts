@@ -1,8 +1,8 @@
 /** The RBAC permissions of controllers, derived from their operators' calls, with least privilege. */
 import { ClusterRole, Namespace, PolicyRule, Role } from '@k8sop/builders';
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import type { AnyKind } from '@k8sop/runtime';
-import { groupOf } from '../group-of.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 import { reconciles } from '../webhooks/webhook-needs.ts';
 import { isDefinedKind } from '../webhooks/defined-kind.ts';
@@ -60,7 +60,7 @@ export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
     subresource = '',
     names: readonly string[] = [],
   ): Permission => ({
-    group: groupOf(of),
+    group: groupOf(of.apiVersion),
     resource: subresource === '' ? of.plural : `${of.plural}/${subresource}`,
     verbs,
     names,
@@ -147,7 +147,7 @@ export function groupPermissionsOf({
 }
 
 function isSameResource(a: AnyKind, b: AnyKind): boolean {
-  return a.plural === b.plural && groupOf(a) === groupOf(b);
+  return a.plural === b.plural && groupOf(a.apiVersion) === groupOf(b.apiVersion);
 }
 
 function rulesFor(permissions: readonly Permission[]): readonly PolicyRule[] {

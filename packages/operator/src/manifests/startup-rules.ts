@@ -1,9 +1,9 @@
 /** Rejects the admission rules that could keep the operator from starting, and so block their kind permanently. */
+import { groupOf } from '@k8sop/builders/syntax';
 import { RuntimeError } from '@k8sop/runtime';
 import { type RuleWebhook, ruleWebhooks } from '../webhooks/admission/rule-configuration.ts';
 import type { WebhookSpec } from '../webhooks/webhook-needs.ts';
 import { convertedKinds } from '../webhooks/defined-kind.ts';
-import { groupOf } from '../group-of.ts';
 
 interface Needs {
   readonly namespace: string;
@@ -26,7 +26,7 @@ function problemOf(rule: RuleWebhook, { namespace, hasVolumes }: Needs, converts
   const needed = `the operator needs ${kind.plural} in order to start`;
   const ifBlocking = (isNeeded: boolean): string | undefined =>
     isNeeded && failurePolicy === 'Fail' ? `${needed}; set failurePolicy: 'Ignore', or ${policy}` : undefined;
-  switch (`${groupOf(kind)}/${kind.plural}`) {
+  switch (`${groupOf(kind.apiVersion)}/${kind.plural}`) {
     case '/nodes':
     case 'coordination.k8s.io/leases':
     case 'authentication.k8s.io/tokenreviews':
@@ -42,7 +42,7 @@ function problemOf(rule: RuleWebhook, { namespace, hasVolumes }: Needs, converts
     case 'storage.k8s.io/volumeattachments':
       return ifBlocking(hasVolumes);
     default:
-      return groupOf(kind) === 'admissionregistration.k8s.io'
+      return groupOf(kind.apiVersion) === 'admissionregistration.k8s.io'
         ? 'Kubernetes calls no webhook for this kind; restrict it with RBAC'
         : undefined;
   }

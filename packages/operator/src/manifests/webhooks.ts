@@ -14,6 +14,7 @@ import {
   Service,
   type ServiceAccount,
 } from '@k8sop/builders';
+import { groupOf } from '@k8sop/builders/syntax';
 import { RuntimeError } from '@k8sop/runtime';
 import { ruleWebhooks } from '../webhooks/admission/rule-configuration.ts';
 import {
@@ -28,7 +29,6 @@ import { convertedKinds } from '../webhooks/defined-kind.ts';
 import { caBundlePolicy } from './ca-bundle-policy.ts';
 import { certificatesOf } from './certificates.ts';
 import type { Deployment } from './deploy-options.ts';
-import { groupOf } from '../group-of.ts';
 import { assertCanStart } from './startup-rules.ts';
 import { servingWebhooks, webhookPortOf } from './webhook-pods.ts';
 import { webhookWarnings } from './webhook-warnings.ts';
@@ -96,7 +96,7 @@ function rbacOf(
     .filter(({ kind }) => !isExternal || kind.kind === 'CustomResourceDefinition')
     .map((target) =>
       new PolicyRule()
-        .apiGroups([groupOf(target.kind)])
+        .apiGroups([groupOf(target.kind.apiVersion)])
         .resources([target.kind.plural])
         .resourceNames([target.name])
         .verbs(isExternal ? read : [...read, 'patch']),
@@ -104,7 +104,7 @@ function rbacOf(
   for (const kind of convertedKinds(specs).filter((converted) => convertedScales(crdOf(converted)).length > 0)) {
     rules.push(
       new PolicyRule()
-        .apiGroups([groupOf(kind)])
+        .apiGroups([groupOf(kind.apiVersion)])
         .resources([kind.plural])
         .verbs(['get']),
     );

@@ -1,4 +1,5 @@
 /** Names of kinds and objects that are the same in every API version. */
+import { groupOf } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 
 interface Typed {
@@ -6,19 +7,15 @@ interface Typed {
   readonly kind: string;
 }
 
-export function apiGroup({ apiVersion }: Pick<Typed, 'apiVersion'>): string {
-  return apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')));
-}
-
 /** `Deployment.apps`, `Service`. */
 export function groupKind(typed: Typed): string {
-  const group = apiGroup(typed);
+  const group = groupOf(typed.apiVersion);
   return group === '' ? typed.kind : `${typed.kind}.${group}`;
 }
 
 /** `deployments.apps`, `services`. For a custom resource, this is also the name of its CRD. */
 export function resourceName(kind: { readonly apiVersion: string; readonly plural: string }): string {
-  const group = apiGroup(kind);
+  const group = groupOf(kind.apiVersion);
   return group === '' ? kind.plural : `${kind.plural}.${group}`;
 }
 

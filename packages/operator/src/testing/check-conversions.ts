@@ -6,11 +6,11 @@ import {
   valueProblem,
   type VersionContent,
 } from '@k8sop/builders/crd';
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { type AnyKind, RuntimeError, seededRandom } from '@k8sop/runtime';
 import { conversionFailureOf } from '../webhooks/conversion-annotations.ts';
 import { Converter, type Version, type VersionedObject } from '../webhooks/conversion/converter.ts';
-import { isJsonObject, memberOf, objectFrom } from '../webhooks/json-object.ts';
+import { memberOf, objectFrom } from '../webhooks/json-object.ts';
 import { fieldSchema } from '../webhooks/conversion/remainder.ts';
 import { sampleValue } from '../webhooks/conversion/sample-values.ts';
 import type { DefinedKind } from '../webhooks/defined-kind.ts';
@@ -228,7 +228,7 @@ function shrink(value: unknown, fails: (value: unknown) => boolean): unknown {
 
 /** Every path below `value`, parents first. */
 function pathsOf(value: unknown): readonly Path[] {
-  const steps = Array.isArray(value) ? [...value.keys()] : isJsonObject(value) ? Object.keys(value) : [];
+  const steps = Array.isArray(value) ? [...value.keys()] : isObject(value) ? Object.keys(value) : [];
   return steps.flatMap((step) => [[step], ...pathsOf(valueAt(value, [step])).map((path) => [step, ...path])]);
 }
 

@@ -1,9 +1,9 @@
 /** Compares what an operator did in a test with what its manifests grant, in calls that its author can add or remove. */
 import type { TracedRequest } from '@k8sop/apiserver';
 import * as builtIn from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import { type AnyKind, includesGroup } from '@k8sop/runtime';
 import { type Permission, permissionsOf } from '../manifests/rbac.ts';
-import { groupOf } from '../group-of.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 
 /** The result of `t.rbac()`. */
@@ -93,7 +93,7 @@ function callsFor(
 function unusedCalls({ owns, uses = [] }: DeployedSpec, acts: readonly Act[]): readonly string[] {
   const did = (kind: AnyKind, verb: Verb, subresource?: string): boolean => {
     const resource = [kind.plural, subresource].filter(Boolean).join('/');
-    return acts.some((act) => act.verb === verb && act.group === groupOf(kind) && act.resource === resource);
+    return acts.some((act) => act.verb === verb && act.group === groupOf(kind.apiVersion) && act.resource === resource);
   };
   return [
     ...owns.filter(({ kind }) => !did(kind, 'patch')).map(({ kind }) => `.owns(${kind.kind})`),
@@ -110,7 +110,7 @@ function unusedGroups(
 ): readonly string[] {
   // Every operator sends requests for its own kind and for events.
   const isRoutine = ({ group, resource }: Act): boolean =>
-    group === 'events.k8s.io' || (group === groupOf(kind) && resource.split('/')[0] === kind.plural);
+    group === 'events.k8s.io' || (group === groupOf(kind.apiVersion) && resource.split('/')[0] === kind.plural);
   const others = acts.filter((act) => !isRoutine(act));
   const did = (group: string, verb: string, subresource?: string): boolean =>
     others.some(
@@ -140,7 +140,7 @@ function usesCall(kind: string, verbs: readonly string[], subresource?: string):
 function kindNameOf(plural: string, group: string, specs: readonly DeployedSpec[]): string {
   const tokens = Object.values(builtIn).filter((token) => 'plural' in token) as readonly AnyKind[];
   const kinds = [...specs.flatMap(kindsOf), ...tokens];
-  return kinds.find((known) => known.plural === plural && groupOf(known) === group)?.kind ?? plural;
+  return kinds.find((known) => known.plural === plural && groupOf(known.apiVersion) === group)?.kind ?? plural;
 }
 
 /** All kinds that a controller is for, owns or watches. */

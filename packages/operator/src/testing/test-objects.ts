@@ -1,6 +1,7 @@
 /** The objects of a test's cluster, as the user of the operator sees them. */
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
+import { groupOf } from '@k8sop/builders/syntax';
 import {
   type AnyKind,
   type Duration,
@@ -12,7 +13,6 @@ import {
   type ResourceKind,
   RuntimeError,
 } from '@k8sop/runtime';
-import { groupOf } from '../group-of.ts';
 import { isDefinedKind } from '../webhooks/defined-kind.ts';
 import type { OperatorLog } from './operator-log.ts';
 
@@ -123,7 +123,9 @@ export class TestObjects {
 
   /** A known kind, in whichever of its versions `object` has. */
   #kindOf({ apiVersion, kind }: KubeObject): AnyKind | undefined {
-    const known = this.#kinds.find((other) => other.kind === kind && apiVersion.startsWith(`${groupOf(other)}/`));
+    const known = this.#kinds.find(
+      (other) => other.kind === kind && apiVersion.startsWith(`${groupOf(other.apiVersion)}/`),
+    );
     return known === undefined ? undefined : { apiVersion, kind, plural: known.plural, namespaced: known.namespaced };
   }
 

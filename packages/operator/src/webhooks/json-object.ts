@@ -1,15 +1,12 @@
 /** JSON objects whose keys come from users: a key such as `__proto__` or `constructor` is data like any other. */
+import { isObject } from '@k8sop/builders/syntax';
 import { attempt } from './attempt.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-export function isJsonObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /** The own member `name`; undefined if `value` is no object or lacks it. */
 export function memberOf(value: unknown, name: string): unknown {
-  return isJsonObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+  return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 
 /** An object with `value(name)` for each name. Undefined values are left out. */
@@ -30,7 +27,7 @@ export function copyOf(value: unknown): unknown {
   )
     return value;
   if (Array.isArray(value)) return Array.from(value, (item) => copyOf(item) ?? null);
-  if (!isJsonObject(value) || Object.getPrototypeOf(value) !== Object.prototype || 'toJSON' in value) {
+  if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype || 'toJSON' in value) {
     return parseJson(JSON.stringify(value));
   }
   const copy: Record<string, unknown> = {};

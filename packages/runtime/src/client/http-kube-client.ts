@@ -3,12 +3,13 @@
  * and retries, `watch-opener.ts` opens watches, and `connection-pool.ts` owns the sockets.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { groupOf } from '@k8sop/builders/syntax';
 import { type Clock, systemClock } from '../clock.ts';
 import { type Logger, silentLogger } from '../logger.ts';
 import { type Metrics, noMetrics } from '../metrics.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
-import { groupOf, pluralPattern, type ResourceKind } from '../object/resource-kind.ts';
+import { pluralPattern, type ResourceKind } from '../object/resource-kind.ts';
 import { type Random, systemRandom } from '../random.ts';
 import { complete, deleteResultOf, objectOf, parseBody } from './response-body.ts';
 import type { ApiCall } from './api-call.ts';

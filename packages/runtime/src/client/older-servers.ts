@@ -1,5 +1,6 @@
 /** Older API servers reject an apply with less detail. Callers get the response of a current version. */
-import { groupOf, type ResourceKind } from '../object/resource-kind.ts';
+import { groupOf } from '@k8sop/builders/syntax';
+import type { ResourceKind } from '../object/resource-kind.ts';
 import { isServerStatus, type StatusCause, StatusError } from './status-error.ts';
 
 export function asCurrentRejection(error: unknown, kind: ResourceKind, subresource: string | undefined): unknown {

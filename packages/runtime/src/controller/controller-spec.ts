@@ -1,11 +1,12 @@
 /** The configuration of one controller: the facade's options, resolved to numbers and defaults. */
 
+import { groupOf } from '@k8sop/builders/syntax';
 import type { Change } from '../cache/informer.ts';
 import type { InformerSpec } from '../cache/informer-registry.ts';
 import { fitName } from '../object/truncate.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import type { ObjectKey } from '../object/object-key.ts';
-import { groupOf, isSameKind, type ResourceKind } from '../object/resource-kind.ts';
+import { isSameKind, type ResourceKind } from '../object/resource-kind.ts';
 import type { PacingOptions } from '../queue/pacing.ts';
 import type { CachedObjects } from './context/cached-objects.ts';
 import type { AnyKind, Handler } from './context/context.ts';

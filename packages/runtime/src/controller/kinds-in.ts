@@ -1,6 +1,6 @@
 /** Sets of kinds that are declared by their API groups, because the kinds themselves are known only at run time. */
+import { groupOf } from '@k8sop/builders/syntax';
 import { RuntimeError } from '../errors.ts';
-import { groupOf } from '../object/resource-kind.ts';
 
 /** All kinds of some API groups; the result of `kindsIn`. */
 export interface KindsIn {

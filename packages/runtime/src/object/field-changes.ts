@@ -1,5 +1,5 @@
 /** The differences between two objects, field by field, and their description in a few words. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 
 /** One field that differs. `before` is absent if the field is added, and `after` is absent if it is removed. */
 export interface FieldChange {
@@ -21,7 +21,7 @@ const shownCharacters = 40;
 /** The fields that differ. List items are named by their key, if they have one. */
 export function fieldChanges(before: unknown, after: unknown, path = ''): FieldChange[] {
   if (sameJson(before, after)) return [];
-  const opens = (value: unknown): boolean => isJsonObject(value) || (value === undefined && openedMap.test(path));
+  const opens = (value: unknown): boolean => isObject(value) || (value === undefined && openedMap.test(path));
   if (opens(before) && opens(after)) {
     const [one = {}, other = {}] = [before, after] as (Fields | undefined)[];
     const own = (map: Fields, key: string): unknown => (Object.hasOwn(map, key) ? map[key] : undefined);
@@ -37,7 +37,7 @@ function itemChanges(before: unknown, after: unknown, path: string): FieldChange
   if (!Array.isArray(before) || !Array.isArray(after) || before.length + after.length === 0) return undefined;
   const keyers = path.endsWith('finalizers')
     ? [(item: unknown) => item]
-    : listKeys.map((key) => (item: unknown) => (isJsonObject(item) ? item[key] : undefined));
+    : listKeys.map((key) => (item: unknown) => (isObject(item) ? item[key] : undefined));
   for (const keyOf of keyers) {
     const [one, other] = [before, after].map((list) => new Map(list.map((item) => [keyOf(item), item as unknown])));
     if (one?.size !== before.length || other?.size !== after.length) continue;
@@ -48,10 +48,6 @@ function itemChanges(before: unknown, after: unknown, path: string): FieldChange
     return sameJson(orders[0], orders[1]) ? changes : [...changes, change(`${path} (order)`, orders[0], orders[1])];
   }
   return undefined;
-}
-
-function isJsonObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function change(path: string, before: unknown, after: unknown): FieldChange {

@@ -2,9 +2,9 @@
  * Ownership markers: an owner reference, which garbage collection acts on, or a label where a reference is not allowed.
  */
 import { hash } from 'node:crypto';
+import { groupOf } from '@k8sop/builders/syntax';
 import type { KubeObject, OwnerReference } from './kube-object.ts';
 import { keyTextOf } from './object-key.ts';
-import { groupOf } from './resource-kind.ts';
 
 /** Holds the owner's UID on kept children, and on children outside the owner's scope. */
 export const ownerUidLabel = 'k8sop.dev/owner-uid';

@@ -2,6 +2,7 @@
  * The token by which a kind is named in code: builder classes, `customResource` results and rows of
  * the kind table all satisfy it structurally.
  */
+import { groupOf } from '@k8sop/builders/syntax';
 import type { KubeObject } from './kube-object.ts';
 
 export interface ResourceKind<T = KubeObject> {
@@ -13,12 +14,6 @@ export interface ResourceKind<T = KubeObject> {
   readonly namespaced: boolean;
   /** Type only; never present at run time. */
   readonly '~object'?: T;
-}
-
-/** API group of `apps/v1` is `apps`; of `v1` the empty string. */
-export function groupOf(apiVersion: string): string {
-  const slash = apiVersion.indexOf('/');
-  return slash < 0 ? '' : apiVersion.slice(0, slash);
 }
 
 /** These strings become parts of URL paths. */

@@ -9,7 +9,7 @@
  */
 import { sameQuantity } from '@k8sop/builders/quantity';
 import { fieldType } from '@k8sop/builders/schema';
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { kindId } from '../object/resource-kind.ts';
 import {
@@ -225,8 +225,4 @@ function setMatches(desired: JsonArray, live: JsonArray, owned: FieldSet): boole
   const has = (list: JsonArray, value: JsonValue): boolean => list.some((item) => sameJson(item, value));
   const ours = setItems(owned);
   return desired.every((value) => has(live, value) && has(ours, value)) && ours.every((value) => has(desired, value));
-}
-
-export function isObject(value: JsonValue | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

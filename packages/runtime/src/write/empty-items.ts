@@ -2,10 +2,10 @@
  * An item of a keyed list may be `{}` when all its keys have schema defaults. The API server drops such an item when its manager applies
  * it over an earlier version, and still responds with success. So the keys are written out, as a dry run names them in `managedFields`.
  */
+import { isObject } from '@k8sop/builders/syntax';
 import type { ApplyOptions, KubeClient } from '../client/kube-client.ts';
 import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
-import { isObject } from './desired-match.ts';
 import { applyEntry, type FieldSet, hasKeys, keyedItems } from './field-set.ts';
 import { holds } from './merged-content.ts';
 import { isCustom } from './missed-content.ts';

@@ -1,8 +1,7 @@
 /** JSON merge patches (RFC 7386): the fields that a patch writes, and whether an object has their values. Pure. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { valueAt } from '../object/json-pointer.ts';
 import type { JsonObject, JsonValue, KubeObject } from '../object/kube-object.ts';
-import { isObject } from './desired-match.ts';
 
 /** A value that a patch sets as a whole. `null` removes the field, and `{}` creates an absent map. */
 export interface PatchedField {

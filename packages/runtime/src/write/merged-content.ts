@@ -3,7 +3,7 @@
  * fields of other managers stay. Pure. `repairs/content-patch.ts` writes it where server-side apply cannot. The test beside this file is
  * a table of examples.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import type { JsonPatchOperation } from '../client/kube-client.ts';
 import { pointerTo, valueAt } from '../object/json-pointer.ts';
 import {
@@ -14,7 +14,6 @@ import {
   type KubeObject,
   type ManagedFieldsEntry,
 } from '../object/kube-object.ts';
-import { isObject } from './desired-match.ts';
 import {
   applyEntry,
   type FieldSet,
@@ -145,7 +144,7 @@ function mergeParts(place: Place, findings: Findings): JsonValue {
 }
 
 function mergeFields(place: Place, findings: Findings): JsonObject {
-  const names = new Set([place.live, place.desired].filter(isObject).flatMap((map) => Object.keys(map)));
+  const names = new Set([place.live, place.desired].flatMap((map) => (isObject(map) ? Object.keys(map) : [])));
   const fields = new Map<string, JsonValue>();
   for (const name of names) {
     const value = merge(fieldOf(place, name), findings);

@@ -3,10 +3,10 @@
  * patch is a no-op although the server stores the value in another form, and whether another writer has undone the last one.
  */
 import { hash } from 'node:crypto';
+import { isObject } from '@k8sop/builders/syntax';
 import { BoundedMap } from '../bounded-map.ts';
 import { asJson, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { valueAt } from '../object/json-pointer.ts';
-import { isObject } from './desired-match.ts';
 import { isCustom } from './missed-content.ts';
 import { isPatched, type PatchedField } from './merge-patch.ts';
 import type { WriteOptions } from './object-writer.ts';

@@ -2,6 +2,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import type { V1SelfSubjectAccessReview } from '@k8sop/builders/k8s/authorization.k8s.io/v1';
 import { type Kind, Pod, ReplicaSet } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import { isStatusError } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { type Cluster, resourceOf } from './cluster.ts';
@@ -18,7 +19,13 @@ const accessReview: Kind<V1SelfSubjectAccessReview & KubeObject> = {
 
 export async function isAllowed(verb: string, object: KubeObject, cluster: Cluster): Promise<boolean> {
   const { name = '', namespace = '' } = object.metadata;
-  const resourceAttributes = { verb, group: groupOf(object), resource: resourceOf(object).plural, namespace, name };
+  const resourceAttributes = {
+    verb,
+    group: groupOf(object.apiVersion),
+    resource: resourceOf(object).plural,
+    namespace,
+    name,
+  };
   const review = {
     apiVersion: 'authorization.k8s.io/v1',
     kind: 'SelfSubjectAccessReview',
@@ -60,13 +67,9 @@ function needsOf({ objects, workload }: Release): readonly Need[] {
 
 /** Such as `deployments.apps in the namespace shop`. */
 function placeOf(object: KubeObject): string {
-  const resource = [resourceOf(object).plural, groupOf(object)].filter(Boolean).join('.');
+  const resource = [resourceOf(object).plural, groupOf(object.apiVersion)].filter(Boolean).join('.');
   const { namespace } = object.metadata;
   return namespace === undefined
     ? `${resource}, through a ClusterRoleBinding`
     : `${resource} in the namespace ${namespace}`;
-}
-
-function groupOf({ apiVersion }: KubeObject): string {
-  return apiVersion.replace(/\/?[^/]*$/, '');
 }

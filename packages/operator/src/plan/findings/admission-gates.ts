@@ -15,9 +15,9 @@ import {
   ValidatingAdmissionPolicy,
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
-import { matchesSelector, sameJson } from '@k8sop/builders/syntax';
+import { groupOf, matchesSelector, sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject, ResourceKind } from '@k8sop/runtime';
-import { apiGroup, groupKind, resourceName } from '../identity.ts';
+import { groupKind, resourceName } from '../identity.ts';
 import type { Snapshot } from '../input/snapshot.ts';
 import { type Finding, note, type PlanSubject, pluralOf, subjectOf } from '../plan.ts';
 
@@ -34,7 +34,7 @@ export const noAdmissionSummary =
   'the input has no admission webhooks or policies; the plan assumes the cluster has none';
 
 export function isAdmissionKind(typed: Pick<KubeObject, 'apiVersion'>): boolean {
-  return apiGroup(typed) === 'admissionregistration.k8s.io';
+  return groupOf(typed.apiVersion) === 'admissionregistration.k8s.io';
 }
 
 /** The operator's webhook configurations have the name of its installation, or of a test's. */
@@ -203,7 +203,7 @@ function matches(
   return (
     rules.some(
       (rule) =>
-        has(rule.apiGroups, apiGroup(object), '*') &&
+        has(rule.apiGroups, groupOf(object.apiVersion), '*') &&
         has(rule.operations, operation, '*') &&
         has(rule.resources, ...patterns, '*/*'),
     ) &&

@@ -1,10 +1,11 @@
 /** Finalizers that the installed release has set and the new release will not remove, so that the deletion of their objects hangs. */
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { kindOf } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import { type ControllerSpec, defaultFinalizer, type KubeObject, parseLabelSelector } from '@k8sop/runtime';
 import { finalizersAnnotation, namespaceSelectorsAnnotation } from '../../manifests/scope-annotations.ts';
 import { reconciles } from '../../webhooks/webhook-needs.ts';
-import { apiGroup, groupKind, resourceName } from '../identity.ts';
+import { groupKind, resourceName } from '../identity.ts';
 import { allowsFinalizers, type Grant, installedGrants, scopeCoverage } from '../input/installed-scope.ts';
 import type { OperatorNeeds } from '../input/operator-needs.ts';
 import type { Snapshot } from '../input/snapshot.ts';
@@ -137,7 +138,7 @@ function isSetBy(name: string, { metadata }: KubeObject, controllers: readonly C
 
 function resourceOf(object: KubeObject, controllers: readonly ControllerSpec[], crds: readonly Crd[]): string {
   const { apiVersion, kind } = object;
-  const crd = crds.find(({ spec }) => spec.group === apiGroup(object) && spec.names.kind === kind);
+  const crd = crds.find(({ spec }) => spec.group === groupOf(object.apiVersion) && spec.names.kind === kind);
   const { plural = pluralOf(kind).toLowerCase() } =
     controllers[0]?.kind ?? kindOf(apiVersion, kind) ?? crd?.spec.names ?? {};
   return resourceName({ apiVersion, plural });

@@ -2,10 +2,10 @@
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { kindOf } from '@k8sop/builders/kinds';
-import { sameJson } from '@k8sop/builders/syntax';
+import { groupOf, sameJson } from '@k8sop/builders/syntax';
 import type { AnyKind, ControllerSpec, KubeObject } from '@k8sop/runtime';
 import { reconciles } from '../../webhooks/webhook-needs.ts';
-import { apiGroup, resourceName } from '../identity.ts';
+import { resourceName } from '../identity.ts';
 import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
 import { podTemplateOf } from '../simulation/change-log.ts';
 import { isOwnConfiguration } from './admission-gates.ts';
@@ -73,7 +73,7 @@ function admissionFindings(
   const covers = ({ rules = [] }: Webhook, kind: AnyKind): boolean =>
     rules.some(
       ({ apiGroups = [], resources = [] }) =>
-        apiGroups.includes(apiGroup(kind)) &&
+        apiGroups.includes(groupOf(kind.apiVersion)) &&
         resources.some((one) => [kind.plural, '*'].includes(one.replace(/\/.*/, ''))),
     );
   const { webhooks = [] } = configuration;

@@ -1,9 +1,9 @@
 /** What still refers to a version that the new CRD removes or no longer serves. */
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
+import { groupOf } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import { remainderAnnotation } from '../../webhooks/conversion-annotations.ts';
 import { parseJson } from '../../webhooks/json-object.ts';
-import { apiGroup } from '../identity.ts';
 import { type Finding, note, subjectOf } from '../plan.ts';
 
 /** `objects` are all that were copied. `installed` is undefined if it could not be read. */
@@ -13,7 +13,7 @@ export function versionFindings(
   objects: readonly KubeObject[],
 ): readonly Finding[] {
   const isOfKind = (typed: Pick<KubeObject, 'apiVersion' | 'kind'>): boolean =>
-    typed.kind === names.kind && apiGroup(typed) === group;
+    typed.kind === names.kind && groupOf(typed.apiVersion) === group;
   const versionOf = ({ apiVersion = '' }: { readonly apiVersion?: string }): string =>
     apiVersion.slice(group.length + 1);
   const isServed = (name: string): boolean => versions.some((one) => one.name === name && one.served);

@@ -2,6 +2,7 @@
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import * as builtIn from '@k8sop/builders/kinds';
 import { CustomResourceDefinition, Deployment, kindOf, Namespace, Role, StatefulSet } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import {
   isStatusError,
   type HttpKubeClient,
@@ -11,7 +12,7 @@ import {
   RuntimeError,
 } from '@k8sop/runtime';
 import { gateKinds } from '../findings/admission-gates.ts';
-import { apiGroup, groupKind, resourceName } from '../identity.ts';
+import { groupKind, resourceName } from '../identity.ts';
 import { allowsFinalizers, type Grant, grantKinds, installedGrants, scopeCoverage } from './installed-scope.ts';
 import { electionRoles } from '../../manifests/election-role.ts';
 import { inventoryNeeds, type NeededKind, type OperatorNeeds } from './operator-needs.ts';
@@ -160,7 +161,7 @@ export class ClusterReader {
     const served = crd?.spec.versions
       .filter((version) => version.served)
       .toSorted((a, b) => Number(b.storage) - Number(a.storage))
-      .map(({ name }) => `${apiGroup(kind)}/${name}`);
+      .map(({ name }) => `${groupOf(kind.apiVersion)}/${name}`);
     const versions = served ?? (await this.#servedVersions(kind));
     const prefersStored = kind.ownCrd && crd !== undefined;
     return !prefersStored && versions.includes(kind.apiVersion) ? kind.apiVersion : (versions[0] ?? kind.apiVersion);

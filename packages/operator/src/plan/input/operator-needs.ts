@@ -1,6 +1,7 @@
 /** The kinds and namespaces that `k8sop plan` must copy for an operator, as plain data that can cross a process boundary. */
 import type { Manifests } from '@k8sop/builders';
 import { kindOf, Namespace } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import {
   type AnyKind,
   includesGroup,
@@ -13,7 +14,7 @@ import type { DeployOptions } from '../../manifests/deploy-options.ts';
 import { type DeployedSpec, partsOf } from '../../operator-settings.ts';
 import { reconciles } from '../../webhooks/webhook-needs.ts';
 import { isDefinedKind } from '../../webhooks/defined-kind.ts';
-import { apiGroup, groupKind, resourceName } from '../identity.ts';
+import { groupKind, resourceName } from '../identity.ts';
 
 /** An `Operator` with a reconcile function, or a `Manager`. */
 export interface PlannedOperator {
@@ -83,7 +84,7 @@ export function inventoryNeeds(
     .filter((kind) => !declared.has(resourceName(kind)) && isPlausible(kind) && !isNeverCopied(kind))
     .flatMap((kind) =>
       ownedGroups
-        .filter((owned) => includesGroup([owned], apiGroup(kind)))
+        .filter((owned) => includesGroup([owned], groupOf(kind.apiVersion)))
         .map(({ namespaces }) => neededKind(kind, namespaces)),
     );
   return [...Map.groupBy(needed, resourceName).values()].map((same) => same.reduce(merged));
@@ -92,7 +93,7 @@ export function inventoryNeeds(
 /** Users can edit an inventory. Secrets that were copied under another kind would not be masked. */
 function isPlausible(listed: ResourceKind): boolean {
   const builtIn = kindOf(listed.apiVersion, listed.kind);
-  if (builtIn === undefined) return apiGroup(listed).includes('.');
+  if (builtIn === undefined) return groupOf(listed.apiVersion).includes('.');
   return builtIn.plural === listed.plural && builtIn.namespaced === listed.namespaced;
 }
 

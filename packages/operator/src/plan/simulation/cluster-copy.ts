@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { type ApiServer, readBuiltin, startApiServer } from '@k8sop/apiserver';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import {
   type Clock,
   type ClusterAuth,
@@ -18,7 +19,7 @@ import type { Harmless } from '../findings/harmless.ts';
 import type { InputGaps } from '../findings/input-gaps.ts';
 import { seeingNextEdits } from '../findings/next-edits.ts';
 import { versionFindings } from '../findings/version-findings.ts';
-import { apiGroup, groupKind, resourceName } from '../identity.ts';
+import { groupKind, resourceName } from '../identity.ts';
 import type { NeededKind } from '../input/operator-needs.ts';
 import { withPlaceholders } from '../input/snapshot.ts';
 import { note, subjectOf } from '../plan.ts';
@@ -198,7 +199,7 @@ function standInCrd(kind: NeededKind, objects: readonly KubeObject[]): Crd {
     kind: 'CustomResourceDefinition',
     metadata: { name: resourceName(kind) },
     spec: {
-      group: apiGroup(kind),
+      group: groupOf(kind.apiVersion),
       scope: kind.namespaced ? 'Namespaced' : 'Cluster',
       names: { kind: kind.kind, plural: kind.plural, singular: kind.kind.toLowerCase(), listKind: `${kind.kind}List` },
       versions: names.map((name, index) => ({

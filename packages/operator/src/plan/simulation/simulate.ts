@@ -3,6 +3,7 @@
  * reports what changed. It performs no I/O except on loopback.
  */
 import { kindOf } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import {
   currentReconcile,
   type KubeObject,
@@ -29,7 +30,7 @@ import { predecessorFindings } from '../findings/predecessor-findings.ts';
 import { reconcileFindings } from '../findings/reconcile-findings.ts';
 import { SecretMask } from '../findings/secret-mask.ts';
 import { type ChangedObject, writeFindings } from '../findings/write-findings.ts';
-import { apiGroup, groupKind, objectId } from '../identity.ts';
+import { groupKind, objectId } from '../identity.ts';
 import {
   inventoryNeeds,
   type NeededKind,
@@ -334,7 +335,7 @@ class Simulation {
     const upgraded = new Set(ofCrds.flatMap(({ subject }) => (isCrd(subject) ? [subject?.name] : [])));
     const obstacleTo = (object: KubeObject): string | undefined => {
       if (isBuiltIn(object)) return undefined;
-      const crd = `${kinds.find((kind) => groupKind(kind) === groupKind(object))?.plural}.${apiGroup(object)}`;
+      const crd = `${kinds.find((kind) => groupKind(kind) === groupKind(object))?.plural}.${groupOf(object.apiVersion)}`;
       if (upgraded.has(crd)) return 'it depends on the new CRD';
       return installed.has(crd) ? undefined : 'its kind may belong to an aggregated API, which can ignore dryRun';
     };

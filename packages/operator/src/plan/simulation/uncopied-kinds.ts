@@ -2,6 +2,7 @@
  * Under a wildcard in its RBAC rules, an operator can reach objects that the plan has not copied. They would seem to be absent, so each
  * reconcile that touches one is unknown.
  */
+import { groupOf } from '@k8sop/builders/syntax';
 import {
   type AnyKind,
   currentReconcile,
@@ -15,7 +16,7 @@ import {
 } from '@k8sop/runtime';
 import { permissionsOf } from '../../manifests/rbac.ts';
 import type { DeployedSpec } from '../../operator-settings.ts';
-import { apiGroup, groupKind } from '../identity.ts';
+import { groupKind } from '../identity.ts';
 import { isNeverCopied, type NeededKind } from '../input/operator-needs.ts';
 import { writeVerbs } from '../input/server-dry-run.ts';
 import { pluralOf } from '../plan.ts';
@@ -82,7 +83,7 @@ export class UncopiedKinds {
     const isCopied = this.#copiesOf(kind).some(
       (copy) => covers(copy.namespaces, namespace) && covers(copy.names, name),
     );
-    if (!isCopied && includesGroup([{ groups: this.#groups }], apiGroup(kind))) this.#report(kind);
+    if (!isCopied && includesGroup([{ groups: this.#groups }], groupOf(kind.apiVersion))) this.#report(kind);
   }
 
   #copiesOf(kind: KindName): readonly NeededKind[] {

@@ -3,8 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StoredChange } from '@k8sop/apiserver';
 import type { V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
 import { kindOf } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/runtime';
-import { groupOf } from '../../group-of.ts';
 import { type Leaf, toTree, type Tree } from './comparable-tree.ts';
 import { afterChange, type Lifecycle, lifecycleIdOf } from './lifecycles.ts';
 
@@ -143,7 +143,7 @@ export class ClusterHistory {
   }
 
   #nameOf(type: Kind): string {
-    const [kind, group] = [type.kind, groupOf(type)];
+    const [kind, group] = [type.kind, groupOf(type.apiVersion)];
     if (!this.#groups.has(kind)) this.#groups.set(kind, group);
     return this.#groups.get(kind) === group ? kind : `${kind}.${group || 'core'}`;
   }

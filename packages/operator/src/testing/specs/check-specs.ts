@@ -1,6 +1,7 @@
 /** Changes each field of a spec, and compares the changed object with a new one that has the same spec. */
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { CustomResourceDefinition } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import {
   type AnyKind,
   isRuntimeError,
@@ -10,7 +11,6 @@ import {
   RuntimeError,
   TerminalError,
 } from '@k8sop/runtime';
-import { groupOf } from '../../group-of.ts';
 import type { Path } from '../recovery/align-trees.ts';
 import { Alarm, runCases } from '../recovery/alarms.ts';
 import { assertNames, selects, warnOfUnreadableResult } from '../recovery/check-options.ts';
@@ -271,7 +271,7 @@ function errorsIn({ failures, hasWorkloads }: Settled, mayBeRejected: boolean): 
 }
 
 function isSameObject(a: KubeObject, b: KubeObject): boolean {
-  return groupOf(a) === groupOf(b) && a.kind === b.kind && a.metadata.name === b.metadata.name;
+  return groupOf(a.apiVersion) === groupOf(b.apiVersion) && a.kind === b.kind && a.metadata.name === b.metadata.name;
 }
 
 /** Without the parts that tell how far a rollout has come. */

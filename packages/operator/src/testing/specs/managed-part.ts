@@ -1,6 +1,6 @@
 /** Reduces an object to the fields that a client has set. The API server's defaults have no field manager. Pure. */
+import { isObject } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/runtime';
-import { isJsonObject } from '../../webhooks/json-object.ts';
 
 /** A node of `managedFields[].fieldsV1`. */
 type FieldSet = { readonly [step: string]: FieldSet | undefined };
@@ -31,7 +31,7 @@ function partOf(value: unknown, sets: readonly FieldSet[]): unknown {
   };
   if (members.length === 0 || value === undefined) return value;
   if (Array.isArray(value)) return value.map((item) => select(item, (step) => namesItem(step, item)));
-  const fields = Object.entries(isJsonObject(value) ? value : {});
+  const fields = Object.entries(isObject(value) ? value : {});
   return Object.fromEntries(fields.map(([name, field]) => [name, select(field, (step) => step === `f:${name}`)]));
 }
 

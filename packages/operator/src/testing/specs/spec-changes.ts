@@ -1,9 +1,9 @@
 /** The changes that `checkSpecs` makes to a valid spec: each changes, adds or removes one field. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { defaultValue, pruneValue, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
+import { isObject } from '@k8sop/builders/syntax';
 import { seededRandom } from '@k8sop/runtime';
 import { sampleValue } from '../../webhooks/conversion/sample-values.ts';
-import { isJsonObject } from '../../webhooks/json-object.ts';
 import { isEmbedded, typicalObjects } from './embedded-types.ts';
 
 export interface SpecChange {
@@ -108,7 +108,7 @@ function placesIn({ field, schema, value, withValue }: Place): readonly Place[] 
     };
     return parent.length === 0 ? [] : [first];
   }
-  if (!isJsonObject(parent)) return [];
+  if (!isObject(parent)) return [];
   const fields =
     additionalProperties === undefined
       ? Object.entries(properties)
@@ -180,9 +180,7 @@ function guesses(schema: StructuralSchema, present: unknown, field: string): rea
 function renamed(item: unknown): readonly unknown[] {
   const other = (value: unknown): unknown =>
     typeof value === 'number' ? value + 1 : typeof value === 'string' ? `${value}2` : value;
-  return isJsonObject(item)
-    ? [Object.fromEntries(Object.entries(item).map(([name, value]) => [name, other(value)]))]
-    : [];
+  return isObject(item) ? [Object.fromEntries(Object.entries(item).map(([name, value]) => [name, other(value)]))] : [];
 }
 
 function isValid(value: unknown, schema: StructuralSchema): boolean {

@@ -1,7 +1,8 @@
 /** Decodes an AdmissionReview and encodes its response. Not here: the decision. */
+import { isObject } from '@k8sop/builders/syntax';
 import type { VersionedObject } from '../conversion/converter.ts';
 import { parseExact } from '../exact-json.ts';
-import { isJsonObject, memberOf } from '../json-object.ts';
+import { memberOf } from '../json-object.ts';
 import { reportAdmission } from './admission-report.ts';
 import type { PatchOperation } from './json-patch.ts';
 import type { ReviewOutcomes } from '../review-outcomes.ts';
@@ -93,5 +94,5 @@ export function admissionRoute(admit: Decide): Route {
 }
 
 function isVersionedObject(value: unknown): value is VersionedObject {
-  return typeof memberOf(value, 'apiVersion') === 'string' && isJsonObject(memberOf(value, 'metadata'));
+  return typeof memberOf(value, 'apiVersion') === 'string' && isObject(memberOf(value, 'metadata'));
 }

@@ -1,8 +1,8 @@
 /** Calls the functions of `.defaults()`, and sets the values that an object lacks. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject, ResourceKind } from '@k8sop/runtime';
 import type { AdmissionRequest, Defaulter } from './admission-handlers.ts';
-import { copyOf, isJsonObject, memberOf, objectFrom } from '../json-object.ts';
+import { copyOf, memberOf, objectFrom } from '../json-object.ts';
 import { contains } from './json-patch.ts';
 
 /** `request.object` with the defaults. Each function sees the defaults of those before it. */
@@ -48,7 +48,7 @@ function agreed(first: unknown, second: unknown, next: unknown): unknown {
   if (Array.isArray(first) && Array.isArray(second) && first.length === second.length) {
     return first.map((item, index) => agreed(item, second[index], Array.isArray(next) ? next[index] : undefined));
   }
-  if (!isJsonObject(first) || !isJsonObject(second)) return next;
+  if (!isObject(first) || !isObject(second)) return next;
   return objectFrom(Object.keys(first), (name) => agreed(first[name], memberOf(second, name), memberOf(next, name)));
 }
 
@@ -57,7 +57,7 @@ export function filled(value: unknown, defaults: unknown): unknown {
   if (Array.isArray(value) && Array.isArray(defaults)) {
     return value.map((item, index) => (contains(defaults[index], item) ? filled(item, defaults[index]) : item));
   }
-  if (!isJsonObject(value) || !isJsonObject(defaults)) return value === undefined ? defaults : value;
+  if (!isObject(value) || !isObject(defaults)) return value === undefined ? defaults : value;
   return objectFrom([...Object.keys(value), ...Object.keys(defaults)], (name) =>
     filled(memberOf(value, name), memberOf(defaults, name)),
   );

@@ -4,9 +4,9 @@
  * Guarantees: the patch holds no value that `before` has at the same place, or in an item that only moved. Whatever JavaScript cannot
  * represent, such as an integer above 2^53, therefore stays as the API server has it.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
-import { isJsonObject, memberOf } from '../json-object.ts';
+import { memberOf } from '../json-object.ts';
 
 export type PatchOperation =
   | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: unknown }
@@ -22,7 +22,7 @@ export function contains(whole: unknown, part: unknown): boolean {
   if (Array.isArray(whole) && Array.isArray(part)) {
     return whole.length === part.length && part.every((item, index) => contains(whole[index], item));
   }
-  if (!isJsonObject(whole) || !isJsonObject(part)) return whole === part;
+  if (!isObject(whole) || !isObject(part)) return whole === part;
   return Object.keys(part).every((name) => contains(memberOf(whole, name), part[name]));
 }
 
@@ -30,7 +30,7 @@ function* changes(before: unknown, after: unknown, path: string): Generator<Patc
   if (before === after) return;
   if (Array.isArray(before) && Array.isArray(after)) {
     if (!sameJson(before, after)) yield* listChanges(before, after, path);
-  } else if (isJsonObject(before) && isJsonObject(after)) {
+  } else if (isObject(before) && isObject(after)) {
     for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
       const member = `${path}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
       yield* changes(memberOf(before, name), memberOf(after, name), member);

@@ -1,8 +1,7 @@
 /** The webhooks of a controller's rules: their names, their paths, and the requests that the API server sends to them. */
-import { parseLabelRequirements } from '@k8sop/builders/syntax';
+import { groupOf, parseLabelRequirements } from '@k8sop/builders/syntax';
 import type { ResourceKind } from '@k8sop/runtime';
 import type { AdmissionRequest } from './admission-handlers.ts';
-import { groupOf } from '../../group-of.ts';
 import { type AdmissionRule, admissionRule, hasNamespace } from './admission-rule.ts';
 import { withDefaulters, withDefaultedPrevious } from './defaulting.ts';
 import { type Installation, notOwn } from './own-objects.ts';
@@ -37,7 +36,7 @@ export function ruleWebhooks(spec: WebhookSpec): readonly RuleWebhook[] {
   const rules = [...rulesOfOwnHandlers(spec), ...(spec.rules ?? [])].map((rule) => ({
     ...rule,
     ...((rule.namespaces ?? rule.namespaceSelector) === undefined && hasNamespace(rule.kind) ? inherited : {}),
-    family: [rule.type, rule.kind.plural, groupOf(rule.kind), spec.name].filter(Boolean).join('.'),
+    family: [rule.type, rule.kind.plural, groupOf(rule.kind.apiVersion), spec.name].filter(Boolean).join('.'),
   }));
   return rules.map((rule) => {
     const relatives = rules.filter(({ family }) => family === rule.family);
@@ -113,7 +112,7 @@ export function matchOf(rule: AdmissionRule, own: Installation): Match {
     rules: [
       {
         operations: [...new Set(on)],
-        apiGroups: [groupOf(kind)],
+        apiGroups: [groupOf(kind.apiVersion)],
         apiVersions: kind.apiVersion.split('/').slice(-1),
         resources: [kind.plural, ...new Set(subresources.map((name) => `${kind.plural}/${name}`))],
       },

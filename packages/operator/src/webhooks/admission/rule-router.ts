@@ -3,9 +3,8 @@
  * one request may reach a pod of either release. So a call on a path that this release lacks is for every rule that selects the request.
  */
 import { dirname } from 'node:path/posix';
-import { sameJson } from '@k8sop/builders/syntax';
+import { groupOf, sameJson } from '@k8sop/builders/syntax';
 import { type KubeObject, parseLabelSelector, RuntimeError } from '@k8sop/runtime';
-import { groupOf } from '../../group-of.ts';
 import { messageOf } from '../../message-of.ts';
 import { defaultingPath, rulePath, validationPath } from '../webhook-paths.ts';
 import type { ReviewRequest } from './admission-review.ts';
@@ -85,7 +84,7 @@ function selector(rule: RuleWebhook, ownNamespace = ''): (review: ReviewRequest)
   const contentOf = (object: KubeObject): object => ({ ...object, metadata: undefined, status: undefined });
   return ({ operation, subResource, namespace, object, oldObject }) =>
     object.kind === kind.kind &&
-    groupOf(object) === groupOf(kind) &&
+    groupOf(object.apiVersion) === groupOf(kind.apiVersion) &&
     on.some((wanted) => wanted === operation) &&
     (!subResource || subresources.some((wanted) => wanted === subResource)) &&
     [object, oldObject].some((state) => state && hasLabels(state.metadata.labels ?? {})) &&

@@ -4,9 +4,9 @@
  */
 import { hash } from 'node:crypto';
 import { sameQuantity } from '@k8sop/builders/quantity';
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
-import { isJsonObject, type JsonObject, memberOf, objectFrom } from '../json-object.ts';
+import { type JsonObject, memberOf, objectFrom } from '../json-object.ts';
 import { type Shape, shapeOfType, unknownShape } from './shape.ts';
 
 const containerLists = ['initContainers', 'containers', 'ephemeralContainers'];
@@ -20,7 +20,7 @@ export function withoutRepeats(before: unknown, after: unknown, given: Shape, ta
     const items = listWithoutRepeats(listOf(before), after, given, taken);
     return before === undefined && items.length === 0 && after.length > 0 ? undefined : items;
   }
-  if (!isJsonObject(after)) return after;
+  if (!isObject(after)) return after;
   // Many custom resources embed a pod template.
   const isPod = given.type === '@core.PodSpec' || listOf(after['containers']).some((one) => memberOf(one, 'image'));
   const shape = isPod && given.at('containers') === unknownShape ? shapeOfType('@core.PodSpec') : given;
@@ -57,7 +57,7 @@ function listWithoutRepeats(
       isSame(item, added.item, shape) &&
       (shape.type !== '@core.EnvVar' || hasSameEffect(items, index, at));
     // Strings may repeat, as in `args`.
-    const isUnique = list.isKeyed === true || (list.type !== undefined && isJsonObject(added.item));
+    const isUnique = list.isKeyed === true || (list.type !== undefined && isObject(added.item));
     if (taken.includes(nameOf(added.item)) || (isUnique && kept.some(repeats))) kept = kept.toSpliced(index, 1);
   }
   return kept.map(({ item }) => item);
@@ -110,13 +110,13 @@ function pairItems(before: readonly unknown[], after: readonly unknown[]): Reado
     pairBy(before.slice(start, end), (item) => stringify(item)),
     nameOf,
   );
-  pairBy(left.filter(isJsonObject), () => 0);
+  pairBy(left.filter(isObject), () => 0);
   return origins;
 }
 
 /** An edited item has more of its old fields than a new item of its name. */
 function likeness(old: unknown, item: unknown): number {
-  return Object.entries(isJsonObject(old) ? old : {}).filter(([name, value]) => sameJson(value, memberOf(item, name)))
+  return Object.entries(isObject(old) ? old : {}).filter(([name, value]) => sameJson(value, memberOf(item, name)))
     .length;
 }
 
@@ -126,7 +126,7 @@ function isSame(old: unknown, value: unknown, shape: Shape): boolean {
   if (Array.isArray(old) && Array.isArray(value)) {
     return old.length === value.length && old.every((item, at) => isSame(item, value[at], shape.at('')));
   }
-  if (!isJsonObject(old) || !isJsonObject(value)) return shape.type === 'q' && sameQuantity(old, value);
+  if (!isObject(old) || !isObject(value)) return shape.type === 'q' && sameQuantity(old, value);
   return Object.keys({ ...old, ...value }).every((name) => {
     const [had, has, field] = [memberOf(old, name), memberOf(value, name), shape.at(name)];
     return (

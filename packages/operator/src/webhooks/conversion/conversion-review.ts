@@ -1,4 +1,5 @@
 /** Responds to a ConversionReview. */
+import { isObject } from '@k8sop/builders/syntax';
 import { RuntimeError } from '@k8sop/runtime';
 import type { ReviewOutcomes } from '../review-outcomes.ts';
 import { conversionPath } from '../webhook-paths.ts';
@@ -8,7 +9,7 @@ import { convertForFieldManager } from './apply-conversion.ts';
 import { withoutApplyMarks } from './apply-marks.ts';
 import type { Converter, VersionedObject } from './converter.ts';
 import { type ExactJson, hasLargeIntegers, parseExact } from '../exact-json.ts';
-import { isJsonObject, memberOf } from '../json-object.ts';
+import { memberOf } from '../json-object.ts';
 
 export function conversionRoute(converters: readonly Converter[], outcomes: ReviewOutcomes): Route {
   const convert = (given: VersionedObject, apiVersion: string): VersionedObject => {
@@ -55,7 +56,7 @@ export function conversionRoute(converters: readonly Converter[], outcomes: Revi
 
 /** An apply may prune the metadata or the annotations to null. */
 function withoutNullMetadata(object: VersionedObject): VersionedObject {
-  if (isJsonObject(object.metadata) && memberOf(object.metadata, 'annotations') !== null) return object;
+  if (isObject(object.metadata) && memberOf(object.metadata, 'annotations') !== null) return object;
   const { annotations: _null, ...metadata } = { ...(object.metadata as VersionedObject['metadata']) };
   return { ...object, metadata };
 }

@@ -12,7 +12,7 @@ import {
   valueProblem,
   type VersionContent,
 } from '@k8sop/builders/crd';
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { messageOf } from '../../message-of.ts';
 import type { DefinedKind } from '../defined-kind.ts';
@@ -24,7 +24,7 @@ import {
   remainderAnnotation,
 } from '../conversion-annotations.ts';
 import { roundedField } from '../exact-json.ts';
-import { copyOf, isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
+import { copyOf, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { attempt } from '../attempt.ts';
 import { convertPartial, isComplete, partialSchema } from './partial-object.ts';
 import type { Version, VersionedObject, Versions } from './version.ts';
@@ -108,7 +108,7 @@ export class Converter implements Versions {
     const convert = (input: unknown): unknown => {
       const copy = copyOf(input) as VersionContent;
       const result: unknown = from === this.own ? to.down(copy) : from.up(copy);
-      if (!isJsonObject(result) || result instanceof Promise) {
+      if (!isObject(result) || result instanceof Promise) {
         throw new TypeError(`${from === this.own ? 'down' : 'up'} must return { spec } synchronously`);
       }
       const status = 'status' in result ? result['status'] : memberOf(input, 'status');

@@ -1,9 +1,10 @@
 /** The paths that server-side apply sees in an object and in an entry of `managedFields`, as digests. */
 import { hash } from 'node:crypto';
 import { statusRemainderField, type StructuralSchema, type VersionContent } from '@k8sop/builders/crd';
+import { isObject } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
 import { conversionFailureOf } from '../conversion-annotations.ts';
-import { isJsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
+import { memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { fieldSchema } from './remainder.ts';
 import type { Version, VersionedObject } from './version.ts';
 
@@ -29,7 +30,7 @@ type Extent = 'all' | 'to foreign items' | 'into foreign items';
 export function pathsOfEntry({ fieldsV1 }: Entry, version: Version, extent: Extent = 'all'): readonly string[] {
   const below = (node: object, schema: StructuralSchema | undefined, path: string, isAll: boolean): readonly string[] =>
     Object.entries(node).flatMap(([element, inner]) => {
-      if (element === '.' || !isJsonObject(inner)) return [];
+      if (element === '.' || !isObject(inner)) return [];
       const [isField, name] = [element.startsWith('f:'), element.slice(2)];
       const at = child(path, isField ? element : element.slice(0, 2) + stringify(parseJson(name)));
       const isItem = !isField || memberOf(schema?.properties, name) === undefined;
@@ -58,7 +59,7 @@ export function select(
     keys: readonly string[] = [],
   ): unknown => {
     if (isAtomic(value, schema)) return value;
-    if (isJsonObject(value)) {
+    if (isObject(value)) {
       return objectFrom(Object.keys(value), (name) => {
         const [member, at] = [value[name], child(path, `f:${name}`)];
         if (keys.includes(name) || name === statusRemainderField) return member;
@@ -84,6 +85,6 @@ export function select(
 }
 
 function isAtomic(value: unknown, schema: StructuralSchema | undefined): boolean {
-  if (isJsonObject(value)) return schema?.['x-kubernetes-map-type'] === 'atomic';
+  if (isObject(value)) return schema?.['x-kubernetes-map-type'] === 'atomic';
   return (schema?.['x-kubernetes-list-type'] ?? 'atomic') === 'atomic';
 }

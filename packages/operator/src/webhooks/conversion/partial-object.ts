@@ -5,9 +5,9 @@
  * derived from a placeholder, and is left out: what was absent stays absent.
  */
 import type { StructuralSchema } from '@k8sop/builders/crd';
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { messageOf } from '../../message-of.ts';
-import { isJsonObject, memberOf, objectFrom } from '../json-object.ts';
+import { memberOf, objectFrom } from '../json-object.ts';
 import { placeholder } from './placeholders.ts';
 import { fieldSchema } from './remainder.ts';
 
@@ -16,7 +16,7 @@ export function isComplete(value: unknown, schema: StructuralSchema | undefined)
   if (schema === undefined) return true;
   if (value === null) return schema.nullable === true;
   if (Array.isArray(value)) return value.every((item) => isComplete(item, schema.items));
-  if (!isJsonObject(value)) return true;
+  if (!isObject(value)) return true;
   for (const name of expectedFields(schema)) if (memberOf(value, name) === undefined) return false;
   for (const name of Object.keys(value)) {
     const member = value[name];
@@ -30,7 +30,7 @@ export function withoutNulls(value: unknown, schema: StructuralSchema | undefine
   if (schema === undefined) return value;
   if (value === null) return schema.nullable === true ? null : undefined;
   if (Array.isArray(value)) return value.map((item) => withoutNulls(item, schema.items));
-  if (!isJsonObject(value)) return value;
+  if (!isObject(value)) return value;
   const entry = schema.additionalProperties;
   const empty = entry?.type === 'object' ? {} : entry?.type === 'array' ? [] : undefined;
   return objectFrom(Object.keys(value), (name) => {
@@ -100,7 +100,7 @@ function completed(
   if (value === undefined) return invent(schema, path);
   if (Array.isArray(value))
     return value.map((item, index) => completed(item, schema.items, invent, `${path}[${index}]`));
-  if (!isJsonObject(value)) return value;
+  if (!isObject(value)) return value;
   return objectFrom([...Object.keys(value), ...expectedFields(schema)], (name) =>
     completed(memberOf(value, name), fieldSchema(schema, name), invent, `${path}.${name}`),
   );
@@ -113,6 +113,6 @@ function commonPart(first: unknown, second: unknown): unknown {
     const items = common.filter((item) => item !== undefined && !sameJson(item, {}));
     return items.length === 0 ? undefined : items;
   }
-  if (!isJsonObject(first) || !isJsonObject(second)) return undefined;
+  if (!isObject(first) || !isObject(second)) return undefined;
   return objectFrom(Object.keys(first), (name) => commonPart(first[name], memberOf(second, name)));
 }

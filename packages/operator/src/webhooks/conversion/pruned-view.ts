@@ -1,11 +1,11 @@
 /** Step 2 of a conversion for server-side apply: converts the object, and leaves out each field whose mark the API server has pruned. */
 import type { VersionContent } from '@k8sop/builders/crd';
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import type { ApplyCall } from './apply-call.ts';
 import { type Marked, markOf } from './apply-marks.ts';
 import { attempt } from '../attempt.ts';
 import { pathsOf, select } from './field-paths.ts';
-import { isJsonObject, memberOf, objectFrom } from '../json-object.ts';
+import { memberOf, objectFrom } from '../json-object.ts';
 import type { Version, VersionedObject } from './version.ts';
 import { withoutRemainders, withRemainder } from './whole-object.ts';
 
@@ -62,7 +62,7 @@ function convert({ converter, request }: ApplyCall, object: VersionedObject, to:
 
 /** The part of `value` that differs from `base`. */
 function beyond(value: unknown, base: unknown): unknown {
-  if (!isJsonObject(value) || !isJsonObject(base)) return sameJson(value, base) ? undefined : value;
+  if (!isObject(value) || !isObject(base)) return sameJson(value, base) ? undefined : value;
   const rest = objectFrom(Object.keys(value), (name) => beyond(value[name], memberOf(base, name)));
   return Object.keys(rest).length === 0 ? undefined : rest;
 }

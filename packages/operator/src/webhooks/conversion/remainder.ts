@@ -4,9 +4,9 @@
  */
 import { hash } from 'node:crypto';
 import type { StructuralSchema } from '@k8sop/builders/crd';
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
-import { copyOf, isJsonObject, memberOf, objectFrom } from '../json-object.ts';
+import { copyOf, memberOf, objectFrom } from '../json-object.ts';
 
 /** Stored in clusters, and read by earlier and later releases. Earlier releases ignore the members that begin with `~`. */
 export type Remainder =
@@ -42,7 +42,7 @@ type Schema = StructuralSchema | undefined;
 /** The remainder that turns `back` into `original`; undefined if they are equal. The order of their keys does not affect its JSON. */
 export function remainderOf(original: unknown, back: unknown, schema: Schema): Remainder | undefined {
   if (sameJson(original, back)) return undefined;
-  if (isJsonObject(original) && isJsonObject(back)) {
+  if (isObject(original) && isObject(back)) {
     const names = Object.keys(original);
     for (const name of Object.keys(back)) if (!Object.hasOwn(original, name)) names.push(name);
     const fields = objectFrom(names.sort(), (name) =>
@@ -96,7 +96,7 @@ export function restore(
 ): unknown {
   if (remainder === undefined) return current;
   if ('fields' in remainder) {
-    if (!isJsonObject(current)) return current;
+    if (!isObject(current)) return current;
     return objectFrom([...Object.keys(current), ...Object.keys(remainder.fields)], (name) =>
       restore(
         memberOf(current, name),
@@ -122,7 +122,7 @@ export function restore(
 }
 
 function hasList(value: unknown): boolean {
-  return Array.isArray(value) || (isJsonObject(value) && Object.values(value).some(hasList));
+  return Array.isArray(value) || (isObject(value) && Object.values(value).some(hasList));
 }
 
 /**
@@ -167,7 +167,7 @@ function restoreItems(current: unknown, known: readonly ItemRemainder[], schema:
 
 /** `value` with the fields of `defaults` that it lacks, at any depth. */
 export function withDefaults(value: unknown, defaults: unknown): unknown {
-  if (!isJsonObject(value) || !isJsonObject(defaults)) return value === undefined ? defaults : value;
+  if (!isObject(value) || !isObject(defaults)) return value === undefined ? defaults : value;
   return objectFrom([...Object.keys(value), ...Object.keys(defaults)], (name) =>
     withDefaults(memberOf(value, name), memberOf(defaults, name)),
   );
@@ -235,12 +235,12 @@ function matchItems(
 function identityOf(item: unknown, list: Schema): ItemRemainder {
   const [base, key] = [digest(item), keyOf(item, list)];
   if (key !== undefined) return { base, key };
-  return isJsonObject(item) ? { base, '~parts': partsOf(item).join(' ') } : { base };
+  return isObject(item) ? { base, '~parts': partsOf(item).join(' ') } : { base };
 }
 
 /** A string counts twice, because it identifies an item better than a number or a boolean does. */
 function partsOf(item: unknown): readonly string[] {
-  return Object.entries(isJsonObject(item) ? (copyOf(item) as object) : {}).flatMap((field) => {
+  return Object.entries(isObject(item) ? (copyOf(item) as object) : {}).flatMap((field) => {
     const part = digest(field).slice(0, 4);
     return typeof field[1] === 'string' ? [part, part] : [part];
   });

@@ -17,10 +17,10 @@ import {
   valueProblem,
   type VersionContent,
 } from '@k8sop/builders/crd';
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { attempt } from '../attempt.ts';
 import { remainderAnnotation } from '../conversion-annotations.ts';
-import { isJsonObject, type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
+import { type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';
 import { conflictingLists } from './hidden-items.ts';
 import { isComplete, withoutNulls } from './partial-object.ts';
 import { fieldSchema, type HiddenList, type Remainder, remainderOf, restore, type Restores } from './remainder.ts';
@@ -202,7 +202,7 @@ function withFieldsOf(
 
 /** The remainders by version. That of a version which this release lacks is replaced by its `~split`. */
 function readable(remainders: unknown, versions: readonly Version[]): JsonObject {
-  if (!isJsonObject(remainders)) return {};
+  if (!isObject(remainders)) return {};
   const foreign = Object.keys(remainders).find(
     (name) => !versions.some((version) => version.name === name) && memberOf(remainders[name], '~split'),
   );
@@ -270,7 +270,7 @@ function wellTyped(value: unknown, fallback: unknown, schema: StructuralSchema |
     const items = value.map((item) => wellTyped(item, undefined, schema.items));
     return items.includes(undefined) ? fallback : items;
   }
-  if (isJsonObject(value) && schema.type === 'object') {
+  if (isObject(value) && schema.type === 'object') {
     return objectFrom(Object.keys(value), (name) =>
       wellTyped(value[name], memberOf(fallback, name), fieldSchema(schema, name)),
     );
@@ -281,7 +281,7 @@ function wellTyped(value: unknown, fallback: unknown, schema: StructuralSchema |
 }
 
 function withStatusField(status: unknown, remainder: string | undefined): unknown {
-  if (!isJsonObject(status)) return status;
+  if (!isObject(status)) return status;
   if (remainder === undefined && !Object.hasOwn(status, statusRemainderField)) return status;
   return objectFrom([...Object.keys(status), statusRemainderField], (name) =>
     name === statusRemainderField ? remainder : status[name],

@@ -7,6 +7,7 @@
  * replica is the leader then: it has to be in the cache of an owned kind, or in an owned group.
  */
 
+import { groupOf } from '@k8sop/builders/syntax';
 import type { Informer } from '../../cache/informer.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -24,7 +25,7 @@ import {
   qualifiedName,
   refersToKind,
 } from '../../object/owner-ref.ts';
-import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
 import { applyEntry } from '../../write/field-set.ts';
 import { type ControllerSpec, mayApplyInGroups } from '../controller-spec.ts';
 import { includesKind } from '../kinds-in.ts';

@@ -9,6 +9,7 @@
  *
  * A kept child whose owner is gone counts as released.
  */
+import { groupOf } from '@k8sop/builders/syntax';
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject, OwnerReference } from '../../object/kube-object.ts';
@@ -23,7 +24,7 @@ import {
   partOfLabel,
   refersToKind,
 } from '../../object/owner-ref.ts';
-import { groupOf, type KindName, type ResourceKind, resourceName } from '../../object/resource-kind.ts';
+import { type KindName, type ResourceKind, resourceName } from '../../object/resource-kind.ts';
 import { isOnlyApplierOf } from '../../write/field-set.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { metadataPatch } from './metadata-patch.ts';

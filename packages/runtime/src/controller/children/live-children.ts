@@ -3,6 +3,7 @@
  * ownership rules decide which of them are children. A failed list proves nothing, unless the resource itself is gone.
  */
 import { CustomResourceDefinition } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { listLive } from '../../client/live-list.ts';
 import { isStatusError } from '../../client/status-error.ts';
@@ -10,7 +11,7 @@ import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { parseKey } from '../../object/object-key.ts';
 import { childLabelOf, partOfLabel } from '../../object/owner-ref.ts';
-import { groupOf, type ResourceKind, resourceName } from '../../object/resource-kind.ts';
+import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
 import { type ControllerSpec, namespacesOf } from '../controller-spec.ts';
 import { asError } from '../loop/thrown-value.ts';
 import type { Parent } from './child-deletion.ts';

@@ -2,12 +2,12 @@
  * The children of one object during one reconcile: `ctx.apply`, `ctx.prune`, and what follows the handler. Kinds that are declared by name
  * and the groups of `kindsIn` take the same path. docs/adr/0019-children-of-any-kind.md follows one owner along it.
  */
+import { groupOf, isObject } from '@k8sop/builders/syntax';
 import { assertAwaited } from '../../object/assert-awaited.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { JsonObject, KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf, type ObjectKey } from '../../object/object-key.ts';
-import { groupOf, type KindName, type ResourceKind } from '../../object/resource-kind.ts';
-import { isObject } from '../../write/desired-match.ts';
+import type { KindName, ResourceKind } from '../../object/resource-kind.ts';
 import { AppliedManifests } from '../context/applied-manifests.ts';
 import { ObjectApplier, type Reconcile, type Target } from '../context/apply-object.ts';
 import type { ApplyOptions, Manifestable } from '../context/context.ts';

@@ -3,10 +3,11 @@
  * other API is asked, so a broken aggregated API affects only its own kinds.
  */
 import { kindOf } from '@k8sop/builders/kinds';
+import { groupOf } from '@k8sop/builders/syntax';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
-import { groupOf, isSameKind, type KindName, type ResourceKind } from '../../object/resource-kind.ts';
+import { isSameKind, type KindName, type ResourceKind } from '../../object/resource-kind.ts';
 import { type ControllerSpec, declaredKinds, declaresGroups } from '../controller-spec.ts';
 import { includesKind } from '../kinds-in.ts';
 import type { DiscoveredKinds } from './discovered-kinds.ts';

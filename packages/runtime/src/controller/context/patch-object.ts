@@ -4,7 +4,7 @@
  * Guarantees: the patch never changes a successor of the same name. A patch that replaces a list is sent only while its lists are as
  * they were read.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isObjectMissing, isServerStatus, isStatusError } from '../../client/status-error.ts';
@@ -15,7 +15,6 @@ import { asJson, type JsonObject, type KubeObject } from '../../object/kube-obje
 import { keyOf, keyTextOf } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
-import { isObject } from '../../write/desired-match.ts';
 import { derivedManager } from '../../write/field-set.ts';
 import { isPatched, type PatchedField, patchedFields } from '../../write/merge-patch.ts';
 import type { MergePatchOptions, ObjectWriter } from '../../write/object-writer.ts';

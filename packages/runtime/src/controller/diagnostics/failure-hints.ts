@@ -2,8 +2,9 @@
  * Hints, logged as `remedy`, on how the author or the installer of an operator can fix an error. A hint is given only where the error proves
  * it. Pure.
  */
+import { groupOf } from '@k8sop/builders/syntax';
 import { isDenied, isObjectMissing, isStatusError } from '../../client/status-error.ts';
-import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { includesGroup } from '../kinds-in.ts';
 import { lacksStatusFields } from '../status/status-writer.ts';

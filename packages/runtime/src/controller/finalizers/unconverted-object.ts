@@ -2,8 +2,9 @@
  * A stand-in for an object whose conversion failed. It has no spec, so no handler is called for it, and the API server accepts writes
  * only in the version from which the conversion started.
  */
+import { groupOf } from '@k8sop/builders/syntax';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { groupOf, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 import type { ControllerSpec } from '../controller-spec.ts';

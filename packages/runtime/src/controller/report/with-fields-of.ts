@@ -1,6 +1,6 @@
+import { isObject } from '@k8sop/builders/syntax';
 import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
-import { isObject } from '../../write/desired-match.ts';
 import type { FieldPath } from '../../write/own-change.ts';
 
 /** `before`, with the values that `after` has at `paths`. */

@@ -1,5 +1,5 @@
 /** The part of a stored status that a field manager has set, as `managedFields` records it, without the server's defaults. Pure. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { isObject, sameJson } from '@k8sop/builders/syntax';
 import {
   asJson,
   type JsonArray,
@@ -8,7 +8,6 @@ import {
   type KubeObject,
   type ManagedFieldsEntry,
 } from '../../object/kube-object.ts';
-import { isObject } from '../../write/desired-match.ts';
 import {
   applyEntry,
   type FieldSet,
