@@ -42,6 +42,7 @@ export function claimOf(name: string, metadata: object = {}): KubeObject {
 
 /** A Secret or a ConfigMap whose keys are not in the order of the API server. */
 export const unsorted: readonly object[] = [
+  { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'wrapped' }, data: { lines: 'YW\nJj' } },
   {
     apiVersion: 'v1',
     kind: 'Secret',

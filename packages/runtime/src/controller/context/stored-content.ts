@@ -19,15 +19,26 @@ export function asStored(object: DataObject): KubeObject {
     apiVersion,
     metadata,
     ...(typeof immutable === 'boolean' && { immutable }),
-    ...sortedField('data', data),
-    ...sortedField('binaryData', binaryData),
+    ...sortedField('data', data, kind === 'Secret' ? storedBytes : storedText),
+    ...sortedField('binaryData', binaryData, storedBytes),
     ...(kind === 'Secret' && { type: type || 'Opaque' }),
     ...rest,
   };
 }
 
 /** The API server omits an empty map. */
-function sortedField(name: string, map: Entries | undefined): Entries {
-  const entries = Object.entries(map ?? {}).filter(([, value]) => value !== undefined);
-  return entries.length === 0 ? {} : { [name]: Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1))) };
+function sortedField(name: string, map: Entries | undefined, stored: (value: unknown) => unknown): Entries {
+  const keys = Object.keys(map ?? {}).filter((key) => map?.[key] !== undefined);
+  return keys.length === 0
+    ? {}
+    : { [name]: Object.fromEntries(keys.toSorted().map((key) => [key, stored(map?.[key])])) };
+}
+
+function storedText(value: unknown): unknown {
+  return value ?? '';
+}
+
+/** The command `base64` wraps its lines. */
+function storedBytes(value: unknown): unknown {
+  return typeof value === 'string' ? value.replaceAll(/[\r\n]/g, '') : storedText(value);
 }

@@ -117,7 +117,7 @@ export class TriggerWatch {
       return;
     }
     if (informer.hasSynced) this.#noteListed(informer);
-    const problem = problemOf(informer);
+    const problem = problemOf(informer, this.reason);
     if (problem !== undefined && problem !== this.#problem) {
       for (const key of this.#keys()) this.#ports.warn(key, problem);
     }
@@ -150,11 +150,15 @@ export class TriggerWatch {
   }
 }
 
-function problemOf({ kind, state }: Informer<KubeObject>): string | undefined {
+function problemOf({ kind, state }: Informer<KubeObject>, reason: Subscription['reason']): string | undefined {
   const effect = `changes of ${resourceName(kind)} trigger no reconcile`;
   if (state.phase === 'denied') {
     const byName = kind.namespaced ? '' : ` (under .namespaces(), for ${kind.kind} by name)`;
-    return `${effect}, because the operator may not ${state.verb} them; declare 'list' and 'watch' with .uses()${byName}, and apply its manifests again`;
+    const remedy =
+      reason === 'owned'
+        ? `.owns() declares that${byName}, so apply its manifests again`
+        : `declare 'list' and 'watch' with .uses()${byName}, and apply its manifests again`;
+    return `${effect}, because the operator may not ${state.verb} them; ${remedy}`;
   }
   const lastError = 'lastError' in state ? state.lastError : undefined;
   if (!isBlocked({ state }) && lastError !== 'http-405') return undefined;
