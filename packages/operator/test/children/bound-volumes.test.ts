@@ -1,5 +1,5 @@
 /** The deletion of an owner whose children include a PersistentVolume, which terminates only after the claim that is bound to it. */
-import { PersistentVolume, PersistentVolumeClaim } from '@k8sop/builders/kinds';
+import { Event, PersistentVolume, PersistentVolumeClaim } from '@k8sop/builders/kinds';
 import { type AnyKind, kindsIn, type KubeObject, Operator } from '@k8sop/operator';
 import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
 import { describe, expect, it } from 'vitest';
@@ -57,6 +57,18 @@ describe.for([
     expect(volume.metadata.deletionTimestamp).toBeUndefined();
   });
 
+  it('waits for the volume of a claim that is already terminating, which keeps a storage driver alive', async () => {
+    await using t = await testOperator(
+      operator.onDelete((ctx) => ctx.delete(PersistentVolumeClaim, 'media')),
+      options,
+    );
+    await bind(t, [volumeOf('media'), claimOf('media', { finalizers: ['example.com/in-use'] })]);
+    await t.delete(Bundle, 'a');
+    await t.until(PersistentVolume, 'media', ({ metadata }) => metadata.deletionTimestamp !== undefined);
+    await t.idle();
+    expect(await t.get(Bundle, 'a')).toBeDefined();
+  });
+
   it("waits for a volume that is bound to somebody else's claim", async () => {
     await using t = await testOperator(operator, options);
     await t.apply(claimOf('media'));
@@ -65,6 +77,7 @@ describe.for([
     await t.until(PersistentVolume, 'media', ({ metadata }) => metadata.deletionTimestamp !== undefined);
     await t.idle();
     expect(await t.get(Bundle, 'a')).toBeDefined();
+    expect(JSON.stringify(await t.list(Event))).toContain('only after its PersistentVolumeClaim default/media');
     await t.delete(PersistentVolumeClaim, 'media');
     await t.untilGone(Bundle, 'a');
   });

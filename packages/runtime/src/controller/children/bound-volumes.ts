@@ -3,7 +3,7 @@ import { PersistentVolume, PersistentVolumeClaim } from '@k8sop/builders/kinds';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isStatusError } from '../../client/status-error.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { keyOf, keyTextOf } from '../../object/object-key.ts';
+import { keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isSameKind, type KindName } from '../../object/resource-kind.ts';
 import type { Parent } from './child-deletion.ts';
 import { isChildOf } from './child-ownership.ts';
@@ -19,6 +19,7 @@ interface ClaimReference {
 
 interface Volume extends KubeObject {
   readonly spec?: { readonly claimRef?: ClaimReference };
+  readonly status?: { readonly phase?: string };
 }
 
 export function isVolume(kind: KindName): boolean {
@@ -40,23 +41,43 @@ export async function isBoundTo(
   return refersTo(whole?.spec?.claimRef, claim);
 }
 
-/** Whether `child` is a volume that is bound to a claim of the same owner. The garbage collector deletes that claim only after the owner. */
-export async function waitsForOwner(
+/**
+ * The terminating children for which a deleted owner has to wait, with each volume as it is now. That omits a volume whose claim waits for
+ * the owner: the garbage collector deletes that claim only afterwards.
+ */
+export async function awaitedChildren(
   client: Client,
-  { owner, write: { signal } }: Parent,
-  child: KubeObject,
-): Promise<boolean> {
-  if (!isVolume(child)) return false;
-  try {
-    const reference = (await client.get(PersistentVolume, keyOf(child), { signal }))?.spec?.claimRef;
-    const { namespace, name } = reference ?? {};
-    if (!namespace || !name) return false;
-    const claim = await client.get(PersistentVolumeClaim, { namespace, name }, { signal });
-    return claim !== undefined && refersTo(reference, claim) && isChildOf(claim, owner);
-  } catch (error) {
-    if (isStatusError(error, 403)) return false; // the operator may read the kinds that it owns
-    throw error;
+  parent: Parent,
+  terminating: readonly KubeObject[],
+): Promise<readonly KubeObject[]> {
+  const awaited: KubeObject[] = [];
+  const options = { signal: parent.write.signal };
+  for (const child of terminating) {
+    const volume = isVolume(child)
+      ? await client.get(PersistentVolume, keyOf(child), options).catch(ifForbidden)
+      : undefined;
+    const key = volume && claimKeyOf(volume);
+    const claim = key && (await client.get(PersistentVolumeClaim, key, options).catch(ifForbidden));
+    const waitsForOwner =
+      claim !== undefined &&
+      claim.metadata.deletionTimestamp === undefined &&
+      refersTo(volume?.spec?.claimRef, claim) &&
+      isChildOf(claim, parent.owner);
+    if (!waitsForOwner) awaited.push(volume ?? child);
   }
+  return awaited;
+}
+
+/** The claim to which `child` is bound, if it is a volume with its content. */
+export function claimKeyOf(child: Volume): ObjectKey | undefined {
+  const { namespace, name } = child.spec?.claimRef ?? {};
+  return isVolume(child) && child.status?.phase === 'Bound' && namespace && name ? { namespace, name } : undefined;
+}
+
+/** The operator may read the kinds that it owns, so a claim that it may not read is not its child. */
+function ifForbidden(error: unknown): undefined {
+  if (!isStatusError(error, 403)) throw error;
+  return undefined;
 }
 
 function refersTo(reference: ClaimReference | undefined, claim: KubeObject): boolean {

@@ -13,7 +13,7 @@ import type { Action } from '../loop/action.ts';
 import { releaseFinalizers } from './finalizer.ts';
 import { orphansChildren } from './orphan-deletion.ts';
 import { reportWaitingOwner } from './waiting-owner.ts';
-import { waitsForOwner } from '../children/bound-volumes.ts';
+import { awaitedChildren } from '../children/bound-volumes.ts';
 import { GroupChildren } from '../children/group-children.ts';
 import { type ListedChildren, outsideNamespace, readInventory } from '../children/inventory.ts';
 import { InventoryWriter } from '../children/inventory-writer.ts';
@@ -94,8 +94,7 @@ async function finalizeChildren(
   await forEachChild(entries, async (entry) => {
     terminating.push(...(await finalizeFound(environment, parent, entry, kept)));
   });
-  const awaited: KubeObject[] = [];
-  for (const child of terminating) if (!(await waitsForOwner(environment.client, parent, child))) awaited.push(child);
+  const awaited = await awaitedChildren(environment.client, parent, terminating);
   await kept.releaseAll();
   if (failure !== undefined) throw failure;
   return { terminating: awaited, stranded: declared.stranded };

@@ -1,6 +1,7 @@
 /** Reports the terminating children that keep a deleted owner: in the log, and as an event for users who cannot read that log. */
 import type { KubeObject } from '../../object/kube-object.ts';
-import { keyTextOf } from '../../object/object-key.ts';
+import { formatKey, keyTextOf } from '../../object/object-key.ts';
+import { claimKeyOf } from '../children/bound-volumes.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 
@@ -8,13 +9,15 @@ import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 const gracePeriodMs = 60_000;
 /** An event's message has at most 1,024 bytes. */
 const namedChildren = 3;
-const remedy = 'if they stay, restore the controller that handles their finalizers, or remove those finalizers';
+const finalizerRemedy =
+  'if they stay, restore the controller that handles their finalizers, or remove those finalizers';
 
 export async function reportWaitingOwner(
   { logger, recorder, clock }: ContextEnvironment,
   { object, active, leadership }: ReconcileFacts,
   terminating: readonly KubeObject[],
 ): Promise<void> {
+  const remedy = remedyFor(terminating);
   logger.info('deleted object waits for its children', {
     key: keyTextOf(object),
     children: terminating.map(nameOf),
@@ -33,6 +36,13 @@ export async function reportWaitingOwner(
     isOverdue ? { ...event, type: 'Warning' } : { ...event, type: 'Normal', fingerprint: event.reason },
     { signal: active.signal, fence: leadership },
   );
+}
+
+/** Removing the protection of a bound volume would destroy data that is in use. */
+function remedyFor(terminating: readonly KubeObject[]): string {
+  const [claim] = terminating.flatMap((child) => claimKeyOf(child) ?? []);
+  if (claim === undefined) return finalizerRemedy;
+  return `a volume goes only after its PersistentVolumeClaim ${formatKey(claim)}; if it stays, delete that claim and the workload that uses it, or let .onDelete() do that`;
 }
 
 function nameOf(child: KubeObject): string {
