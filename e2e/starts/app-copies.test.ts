@@ -68,7 +68,8 @@ describe('a copy of an app', { timeout }, () => {
     expect(existsSync(join(image.folder, 'node_modules/@k8sop/cli'))).toBe(false);
   });
 
-  it.each(operators)('%s deploys', async (app) => {
+  // A deploy waits for a webhook's CA, which a simulated pod does not issue. `npm run test:cluster` has real pods.
+  it.each(operators.filter((app) => app !== 'sidecar-injector'))('%s deploys', async (app) => {
     await using api = await startApiServer({ workloads: true });
     await scratch.write('kubeconfig', api.kubeconfig());
     const flags = ['--no-build', '--image', 'registry.example.com/a:1', '--kubeconfig', '../kubeconfig', '--yes'];
