@@ -21,7 +21,7 @@ export class ActiveReconcile {
   /** Whether the author's handler is running for an existing object; `onDelete` continues after the object is gone. */
   handlesObject = false;
   hasOnDeleteThrown = false;
-  readonly #startedMs: number;
+  readonly startedMs: number;
   readonly #clock: Clock;
   readonly #abort: AbortController = new AbortController();
   readonly #onStuck: () => void;
@@ -40,7 +40,7 @@ export class ActiveReconcile {
   }) {
     this.key = options.key;
     this.#clock = options.clock;
-    this.#startedMs = options.clock.nowMs();
+    this.startedMs = options.clock.nowMs();
     this.#onStuck = options.onStuck;
     this.#timeout = options.clock.setTimer(options.timeoutMs, () => {
       const seconds = options.timeoutMs / 1000;
@@ -55,7 +55,7 @@ export class ActiveReconcile {
 
   /** Milliseconds since the reconcile began. */
   get ageMs(): number {
-    return this.#clock.nowMs() - this.#startedMs;
+    return this.#clock.nowMs() - this.startedMs;
   }
 
   get signal(): AbortSignal {

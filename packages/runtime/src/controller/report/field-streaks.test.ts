@@ -18,6 +18,7 @@ const timer: Trigger = { reason: 'requeue' };
 
 const values = {
   'an ISO time': (step: number) => new Date(startMs + step * 1_000).toISOString(),
+  'a time with milliseconds': (step: number) => new Date(startMs + step * 1_000 + 7).toISOString(),
   'a Unix time': (step: number) => `at ${startMs / 1_000 + step}`,
   'an order': (step: number) =>
     [
@@ -34,15 +35,28 @@ interface Series {
   readonly triggers?: readonly Trigger[];
   /** Whether a reconcile that changes nothing follows each change. */
   readonly pauses?: boolean;
+  /** How long after the change that reconcile begins. */
+  readonly pauseAfterMs?: number;
   readonly everyMs?: number;
 }
 
 function reconcilesOf(path: string, count: number, series: Series): readonly Reconcile[] {
-  const { value, triggers = [child], pauses = false, everyMs = 100 } = series;
+  const { value, triggers = [child], pauses = false, pauseAfterMs = 0, everyMs = 100 } = series;
   return Array.from({ length: count }, (_, step) => {
     const fields = [{ path, before: values[value](step), after: values[value](step + 1) }];
-    const quiet = { key: 'default/shop', triggers, written: [], nowMs: step * everyMs, wallMs: startMs };
-    return [{ ...quiet, written: [{ ...web, action: 'changes', fields } as const] }, ...(pauses ? [quiet] : [])];
+    const at = (nowMs: number) => ({
+      key: 'default/shop',
+      triggers,
+      written: [],
+      startedMs: nowMs,
+      nowMs,
+      wallMs: startMs,
+    });
+    const quiet = at(step * everyMs + pauseAfterMs);
+    return [
+      { ...at(step * everyMs), written: [{ ...web, action: 'changes', fields } as const] },
+      ...(pauses ? [quiet] : []),
+    ];
   }).flat();
 }
 
@@ -64,6 +78,8 @@ describe('ten changes of a field of a child', () => {
   it.each<Series>([
     { value: 'a number' },
     { value: 'a string', pauses: true },
+    { value: 'an ISO time', pauses: true, pauseAfterMs: 1_000, everyMs: 5_000 },
+    { value: 'a time with milliseconds', pauses: true },
     { value: 'a resourceVersion', pauses: true },
     { value: 'an ISO time', triggers: [pod] },
     { value: 'an ISO time', triggers: [child, sibling] },

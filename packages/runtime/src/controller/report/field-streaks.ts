@@ -24,14 +24,15 @@ export interface Streak {
   /** How many of those reconciles have counted. */
   readonly count: number;
   readonly expiresAtMs: number;
-  /** Whether the field holds a time, or only its order changed. Such a field may stay the same in a round of its loop. */
-  readonly isVolatile: boolean;
+  /** A reconcile that begins before this time may leave the field unchanged, and still be a round of its loop. */
+  readonly mayPauseUntilMs: number;
 }
 
 export interface Reconcile {
   readonly key: string;
   readonly triggers: readonly Trigger[];
   readonly written: readonly WrittenObject[];
+  readonly startedMs: number;
   readonly nowMs: number;
   readonly wallMs: number;
 }
@@ -41,8 +42,8 @@ interface ChangedField extends FieldChange {
 }
 
 /**
- * The streaks of children's fields after a reconcile. Numbers are exempt, because a partition may count down. Any other streak that is
- * not volatile ends when its field stays the same: the steps of an upgrade and mirrored values pause, and a random value does not.
+ * The streaks of children's fields after a reconcile. Numbers are exempt, because a partition may count down. Any other streak ends
+ * when its field stays the same for longer than `pauseMsOf` allows: the steps of an upgrade and mirrored values pause, and a random value does not.
  */
 export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcile): readonly Streak[] {
   const { key, written, nowMs, wallMs } = reconcile;
@@ -53,13 +54,15 @@ export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcil
   // An apply that races with the child's own controller has an unknown effect.
   const unknown = written.filter(({ action }) => action === 'unknown').map((object) => titleOf(object, key));
   const lasts = (streak: Streak): boolean =>
-    streak.isVolatile || unknown.includes(streak.subject) || changed.some((field) => isSameField(field, streak));
+    reconcile.startedMs < streak.mayPauseUntilMs ||
+    unknown.includes(streak.subject) ||
+    changed.some((field) => isSameField(field, streak));
   const grown = changed
     .filter(({ subject }) => counted.includes(subject))
     .map((field) => ({
       ...grow(live, field),
       expiresAtMs: nowMs + childExpiryMs,
-      isVolatile: changesTime(field, wallMs) || changesOnlyOrder(field),
+      mayPauseUntilMs: nowMs + pauseMsOf(field, wallMs),
     }));
   return longestFirst(grown, live.filter(lasts));
 }
@@ -70,7 +73,11 @@ export function nextStatusStreaks(streaks: readonly Streak[], reconcile: Reconci
   if (triggers.some(isTimer)) return streaks;
   const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
   const grown = changedFields(reconcile, (field) => field.path.startsWith('status.') && changesTime(field, wallMs)).map(
-    (field) => ({ expiresAtMs: nowMs + statusWindowMs, ...grow(live, field), isVolatile: true }),
+    (field) => ({
+      expiresAtMs: nowMs + statusWindowMs,
+      ...grow(live, field),
+      mayPauseUntilMs: Number.POSITIVE_INFINITY,
+    }),
   );
   return longestFirst(grown, live);
 }
@@ -131,6 +138,16 @@ function isTimer({ reason }: Trigger): boolean {
 
 function isNumber({ before, after }: FieldChange): boolean {
   return typeof before === 'number' || typeof after === 'number';
+}
+
+/**
+ * For how long a field in a loop can stay the same. An unstable order can repeat at any time, and the current time in whole seconds only
+ * within its second. A time that stays longer records an event, such as the last step of an upgrade.
+ */
+function pauseMsOf(field: FieldChange, wallMs: number): number {
+  if (changesOnlyOrder(field)) return Number.POSITIVE_INFINITY;
+  const hasFraction = /\.\d*[1-9]|\b\d{10}(?!000)\d{3}\b/.test(timesIn(field.after, wallMs));
+  return changesTime(field, wallMs) && !hasFraction ? 1_000 : Number.NEGATIVE_INFINITY;
 }
 
 function changesTime({ before, after }: FieldChange, wallMs: number): boolean {

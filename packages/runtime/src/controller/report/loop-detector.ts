@@ -71,7 +71,14 @@ export class LoopDetector {
       (one) => !active.undone.some(({ kind, object }) => kind === one.kind && object === formatKey(one)),
     );
     const { clock, sources } = this.#ports;
-    const reconcile = { key, triggers, written, nowMs: clock.nowMs(), wallMs: clock.wallMs() };
+    const reconcile = {
+      key,
+      triggers,
+      written,
+      startedMs: active.startedMs,
+      nowMs: clock.nowMs(),
+      wallMs: clock.wallMs(),
+    };
     const ofChildren = nextChildStreaks(history?.ofChildren ?? [], reconcile);
     const ofStatus = nextStatusStreaks(history?.ofStatus ?? [], reconcile);
     if (history !== undefined) Object.assign(history, { ofChildren, ofStatus });
