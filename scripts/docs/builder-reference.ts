@@ -120,7 +120,7 @@ function isCreator(member: ts.Declaration): boolean {
   return !ts.isMethodDeclaration(member) || (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0;
 }
 
-/** A row for a public constructor or method. An overload has its own row if it has a docstring. */
+/** A row for a public constructor or method. An overload has its own row if it has a description, which a deprecated one lacks. */
 function rowOf(member: ts.ClassElement | ts.TypeElement, owner = 'Kind'): string[] {
   if (!ts.isFunctionLike(member) || ts.isAccessor(member)) return [];
   if ((ts.getCombinedModifierFlags(member) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0) return [];
@@ -129,7 +129,7 @@ function rowOf(member: ts.ClassElement | ts.TypeElement, owner = 'Kind'): string
   const isOverloaded = member.parent.forEachChild(
     (other) => other !== member && ts.isMethodDeclaration(other) && other.name.getText() === method,
   );
-  if (doc === undefined && isOverloaded === true) return [];
+  if (doc?.comment === undefined && isOverloaded === true) return [];
   const callee = method === undefined ? `new ${owner}` : `${isCreator(member) ? owner : ''}.${method}`;
   const parameters = member.parameters
     .filter(({ name }) => name.getText() !== 'this')

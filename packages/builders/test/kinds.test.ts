@@ -42,7 +42,7 @@ describe('kinds', () => {
   });
 
   it('have a builder for each kind of the reference', () => {
-    expect(classes).toHaveLength(30);
+    expect(classes).toHaveLength(32);
   });
 
   it('write manifests without a builder', () => {

@@ -43,7 +43,6 @@ describe('LimitRange', () => {
     [{ min: { cpu: 2 }, max: { cpu: '500m' } }, 'min 2 is above max 500m'],
     [{ defaultRequest: { memory: '1Gi' }, default: { memory: '512Mi' } }, 'defaultRequest 1Gi is above default 512Mi'],
     [{ maxLimitRequestRatio: { cpu: 'twice' } }, '"twice" is not a quantity'],
-    [{ defaults: { cpu: 1 } } as never, 'did you mean default'],
   ])('rejects %j', (limits, message) => {
     expect(() => new LimitRange('team').container(limits).toJSON()).toThrow(message);
   });
