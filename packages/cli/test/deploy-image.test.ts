@@ -168,6 +168,20 @@ it.each(['.env', '.env.local', 'prod.kubeconfig'])(
   },
 );
 
+it("warns of the files of src that the template's .dockerignore keeps out, until a line lets them in", async () => {
+  await install('docker');
+  const ignore = await readFile(template, 'utf8');
+  const files = ['src/ca.pem', 'src/templates/kubeconfig.tpl', 'src/welcome.md', 'src/kubeconfig.ts', 'src/.env'];
+  await write({ '.dockerignore': ignore, ...Object.fromEntries(files.map((file) => [file, ''])) });
+  const warnings: string[] = [];
+  await build({ onWarning: (text) => warnings.push(text) });
+  await write({ '.dockerignore': `${ignore}!src/ca.pem\n!src/templates/kubeconfig.tpl\n` });
+  await build({ onWarning: (text) => warnings.push(text) });
+  expect(warnings).toEqual([
+    expect.stringMatching(/keeps src\/ca.pem, src\/templates\/kubeconfig.tpl out .* !src\/ca.pem$/),
+  ]);
+});
+
 it('names the missing Containerfile', async () => {
   await rm(join(project, 'Containerfile'));
   await expect(build()).rejects.toThrow('found no Containerfile above');

@@ -8,6 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import { CommandError, type CommandErrorCode } from '../../command-error.ts';
 import { messageOf } from '../../command.ts';
 import { ask, printable } from '../../terminal.ts';
+import { ignoredSourcesWarning } from './ignored-sources.ts';
 import { assertInstallable, chooseContainerfile, packageOf } from './image-containerfile.ts';
 import { assertNoSecrets } from './image-secrets.ts';
 
@@ -57,6 +58,8 @@ export async function buildAndPush(options: ImageOptions): Promise<PushedImage> 
   const build = (platforms: string): string[] => ['build', `--file=${containerfile}`, `--platform=${platforms}`];
   const context = dirname(containerfile);
   assertNoSecrets(containerfile, packageOf(file), engine);
+  const ignored = ignoredSourcesWarning(containerfile, packageOf(file), engine);
+  if (ignored !== undefined) options.onWarning(ignored);
   options.onBuild?.(`${relative('', containerfile)} with ${engine}, for ${platform}`);
   const pushing: Purpose = ['PUSH_FAILED', `push ${image}; check the name, and that ${engine} login has run`];
   const tag = `k8sop-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}-${randomUUID().slice(0, 8)}`;
