@@ -305,6 +305,12 @@ describe('a plugin', () => {
     expect(shown).toContain('open the browser');
   });
 
+  it('that fails has its reason in the error, although a wrapper forwards it late', async () => {
+    await writeFile(file, kubeconfig(exec('sh', { args: ['-c', '(sleep 0.05; echo session expired) >&2 & exit 1'] })));
+    const auth = await openClusterAuth({ kubeconfig: file });
+    await expect(auth.credentials({ signal })).rejects.toThrow('exited with code 1: session expired');
+  });
+
   it('is not awaited for a program that it has started, and that holds its stderr', async () => {
     const pidFile = join(directory, 'browser');
     const credential = JSON.stringify({ apiVersion: execApi, kind: 'ExecCredential', status: { token: 'issued' } });

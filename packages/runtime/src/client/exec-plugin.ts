@@ -5,6 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import type { CredentialIssuer, IssuedCredentials } from './issued-credentials.ts';
 import type { KubeconfigFields } from './kubeconfig-fields.ts';
@@ -14,6 +15,8 @@ const apiVersions = [`${apiGroup}/v1`, `${apiGroup}/v1beta1`];
 const interactiveModes = ['Never', 'IfAvailable', 'Always'];
 const maxOutputChars = 1_000_000;
 const maxExcerptChars = 300;
+/** How long the reason for a failure may take to arrive, as through a wrapper's `tee`. */
+const stderrGraceMs = 1_000;
 
 /** The cluster details that a plugin with `provideClusterInfo` receives. */
 export type ClusterInfo = Readonly<Record<string, unknown>>;
@@ -69,8 +72,8 @@ export function execPlugin(exec: KubeconfigFields, cluster: ClusterInfo): Creden
 }
 
 /**
- * The stdout of a plugin that exits with code 0. Its stderr is forwarded, but its end is not awaited: a browser that the plugin has opened
- * may inherit it.
+ * The stdout of a plugin that exits with code 0. Its stderr is forwarded, but a success does not wait for its end: a browser that the plugin
+ * has opened may inherit it.
  */
 function outputOf(child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -88,14 +91,17 @@ function outputOf(child: ChildProcess): Promise<string> {
       stderrTail = (stderrTail + text).slice(-maxExcerptChars);
     });
     child.on('error', reject);
-    child.on('exit', () => (child.stderr as Socket | null)?.unref());
-    const ended = Promise.all([once(child, 'exit'), child.stdout && once(child.stdout, 'close')]);
-    ended.then(() => {
+    const stderrClosed = new Promise((closed) => child.stderr?.once('close', closed));
+    const settle = async (): Promise<string> => {
+      await Promise.all([once(child, 'exit'), child.stdout && once(child.stdout, 'close')]);
       const { exitCode: code, signalCode: killedBy } = child;
-      if (code === 0) return resolve(output);
+      if (code !== 0) await Promise.race([stderrClosed, delay(stderrGraceMs, undefined, { ref: false })]);
+      (child.stderr as Socket | null)?.unref();
+      if (code === 0) return output;
       const end = code === null ? `it was killed by ${killedBy}` : `it exited with code ${code}`;
-      reject(new Error([end, stderrTail.replaceAll(/\s+/g, ' ').trim()].filter((part) => part !== '').join(': ')));
-    }, reject);
+      throw new Error([end, stderrTail.replaceAll(/\s+/g, ' ').trim()].filter((part) => part !== '').join(': '));
+    };
+    settle().then(resolve, reject);
   });
 }
 
