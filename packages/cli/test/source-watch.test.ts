@@ -26,7 +26,7 @@ async function watchedProject(): Promise<{
 it.each(['src/welcome.md', 'src/sql/old/1.sql'])('reports a save of %s', async (file) => {
   const { at, watch } = await watchedProject();
   await writeFile(at(file), 'text');
-  await expect(watch.saved()).resolves.toBeUndefined();
+  await expect(watch.saved()).resolves.toEqual({ file: at(file), isOther: true });
 });
 
 it('reports a save in a folder that was created again', async () => {
@@ -36,7 +36,7 @@ it('reports a save in a folder that was created again', async () => {
   await watch.saved();
   await again();
   await writeFile(at('src/sql/2.sql'), 'text');
-  await expect(watch.saved()).resolves.toBeUndefined();
+  await expect(watch.saved()).resolves.toMatchObject({ file: at('src/sql/2.sql') });
 });
 
 it("ignores dotfiles, editors' backups and files outside src", async () => {

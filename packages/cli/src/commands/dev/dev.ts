@@ -1,5 +1,6 @@
 /** `k8sop dev`: a cluster and an operator on this machine, for as long as the command runs. */
 import { once } from 'node:events';
+import { relative } from 'node:path';
 import { createInterface } from 'node:readline';
 import { CommandError } from '../command-error.ts';
 import { type Command, messageOf, type Output } from '../command.ts';
@@ -41,7 +42,9 @@ async function runOnEachSave(environment: DevEnvironment, stop: AbortSignal): Pr
   const stopped = aborted(stop);
   while (!stop.aborted) {
     await using operator = await environment.startOperator();
-    const saved = environment.sources.saved();
+    const saved = environment.sources.saved().then(({ file, isOther }) => {
+      if (isOther) environment.warn(`restarting, because ${relative('', file)} has changed`);
+    });
     const reason = await Promise.race([operator.ended, stopped, saved]);
     if (typeof reason !== 'string') continue;
     environment.warn(`${reason}; the operator restarts when you save`);

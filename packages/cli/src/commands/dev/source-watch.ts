@@ -10,13 +10,19 @@ const settleMs = 100;
 const ignoredName =
   /^\.|^#.*#$|~$|\.(sw[a-px]|bak|orig|tmp|crswap|kate-swp)$|\.tmp\.[\d.a-f]+$|___jb_\w+___$|^4913$|^node_modules$/;
 
+export interface Save {
+  readonly file: string;
+  /** Whether the file counts only because it is in `src`. The operator itself may have written it. */
+  readonly isOther: boolean;
+}
+
 export class SourceWatch implements Disposable {
   readonly #files: Set<string> = new Set();
   readonly #folders: Map<string, FSWatcher> = new Map();
   /** The folders in which every file counts. */
   readonly #whole: Set<string> = new Set();
   readonly #isSource: (file: string) => boolean;
-  #saved = Promise.withResolvers<void>();
+  #saved = Promise.withResolvers<Save>();
   #timer: NodeJS.Timeout | undefined;
 
   /** `isSource` selects further files in the folders of the added ones, so that new files are noticed. */
@@ -54,18 +60,20 @@ export class SourceWatch implements Disposable {
     const watcher = watch(folder, (_, name) => {
       const file = join(folder, name ?? '');
       const isInTree = this.#whole.has(folder) && !ignoredName.test(name ?? '');
-      if (!isInTree && !this.#files.has(file) && !this.#isSource(file)) return;
+      const isOther = !this.#files.has(file) && !this.#isSource(file);
+      if (isOther && !isInTree) return;
       clearTimeout(this.#timer);
-      this.#timer = setTimeout(() => this.#saved.resolve(), settleMs);
+      this.#timer = setTimeout(() => this.#saved.resolve({ file, isOther }), settleMs);
     });
     watcher.on('error', () => {}); // the folder is gone
     this.#folders.set(folder, watcher);
   }
 
   /** Resolves with the first save since the last call. */
-  async saved(): Promise<void> {
-    await this.#saved.promise;
+  async saved(): Promise<Save> {
+    const save = await this.#saved.promise;
     this.#saved = Promise.withResolvers();
+    return save;
   }
 
   [Symbol.dispose](): void {
