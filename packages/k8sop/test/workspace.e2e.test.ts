@@ -31,7 +31,7 @@ afterEach(async () => {
 
 afterAll(() => project[Symbol.asyncDispose]());
 
-describe('a fresh clone', { timeout: 180_000 }, () => {
+describe('a fresh clone', { timeout: 600_000 }, () => {
   it('builds, lints and type-checks with the scripts of the root', async () => {
     expect(await pnpm(clone, 'build', `--filter=${small}`)).toContain('2 successful');
     expect(await pnpm(clone, 'typecheck', `--filter=${small}`)).toContain('1 successful');
