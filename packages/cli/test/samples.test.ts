@@ -86,5 +86,5 @@ it('a new sample counts as saved', async () => {
   for (const file of await samples.files()) sources.add(file);
   const saved = sources.saved();
   await save('c', 1);
-  await expect(saved).resolves.toBeUndefined();
+  await expect(saved).resolves.toEqual({ file: expect.stringMatching(/c\.yaml$/), isOther: false });
 });
