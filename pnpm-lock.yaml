@@ -541,27 +541,12 @@ importers:
 
   scripts:
     devDependencies:
-      '@changesets/apply-release-plan':
-        specifier: 8.1.1
-        version: 8.1.1
-      '@changesets/assemble-release-plan':
-        specifier: 7.0.0
-        version: 7.0.0
-      '@changesets/config':
-        specifier: 4.0.1
-        version: 4.0.1
-      '@changesets/read':
-        specifier: 1.0.1
-        version: 1.0.1
       '@cyclonedx/cyclonedx-library':
         specifier: 10.5.1
         version: 10.5.1(ajv-formats-draft2019@1.6.1(ajv@8.21.0))(ajv-formats@3.0.1(ajv@8.21.0))(ajv@8.21.0)
       '@k8sop/builders':
         specifier: workspace:*
         version: link:../packages/builders
-      '@manypkg/get-packages':
-        specifier: 3.1.0
-        version: 3.1.0
       ajv:
         specifier: 8.21.0
         version: 8.21.0

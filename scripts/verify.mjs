@@ -9,9 +9,7 @@ if (tier === 'e2e') usePrograms();
 const report = `results/${tier}.json`;
 rmSync(report, { force: true });
 
-const checks = spawn('nice', ['-n', '10', 'pnpm', 'run', tier === 'e2e' ? 'check:packages' : 'check:built'], {
-  stdio: ['ignore', 'pipe', 'pipe'],
-});
+const checks = spawn('nice', ['-n', '10', 'pnpm', 'run', `check:${tier}`], { stdio: ['ignore', 'pipe', 'pipe'] });
 const output = [];
 for (const stream of [checks.stdout, checks.stderr]) stream.on('data', (chunk) => output.push(chunk));
 const checked = once(checks, 'close');
@@ -26,7 +24,7 @@ const [testCode] = await once(tests, 'close');
 const [checkCode] = await checked;
 if (checkCode !== 0) process.stderr.write(Buffer.concat(output));
 // The manual's examples have timeouts, which they can miss at a lower priority.
-const docsCode = tier === 'e2e' ? spawnSync('pnpm', ['run', 'check:docs'], { stdio: 'inherit' }).status : 0;
+const docsCode = tier === 'e2e' ? spawnSync('node', ['scripts/docs/docs-check.ts'], { stdio: 'inherit' }).status : 0;
 const checksPassed = checkCode === 0 && docsCode === 0;
 for (const name of skippedSuites()) console.log(`skipped: ${name}`);
 console.log(`tests ${testCode === 0 ? 'passed' : 'FAILED'}, checks ${checksPassed ? 'passed' : 'FAILED'}`);

@@ -1,20 +1,22 @@
 /**
  * Everything that publishing takes. Without `--publish` it is a dry run, which writes to no registry and creates no tag.
  *
- *     npm run release -- --version 1.2.3    lets changesets write this version and its changelogs; review and commit the result
+ *     npm run release -- --version 1.2.3    after `changeset version`: renames the packed files in the manual, and updates the lockfile
  *     npm run release                       checks the tree, lists outdated bundled libraries, runs the tests, packs every
  *                                           package, and tries npm publish on each
  *     npm run release -- --publish          the same, but publishes, and tags the commit
  *     npm run release -- --skip-tests       for a commit that CI has passed
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildPackages, pack, publishedPackages, root, runQuietly } from '../packages.ts';
 import { outdatedLibraries } from './outdated-libraries.ts';
-import { filesWithOtherVersion, pendingChangesets, setVersion } from './release-version.ts';
+import { filesWithOtherVersion, renamePackedFiles } from './packed-file-names.ts';
+
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
 
 try {
   const { values } = parseArgs({
@@ -22,19 +24,21 @@ try {
   });
   if (values.version === undefined) await release(values.publish === true, values['skip-tests'] === true);
   else if (values.publish) throw new Error('--version and --publish exclude each other; commit the new version first');
-  else {
-    await setVersion(root, values.version);
-    runQuietly(root, 'pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile'); // it has the apps' version ranges
-    console.log(`The version is ${values.version}. Review CHANGELOG.md, commit, and run npm run release.`);
-  }
+  else finishVersion(values.version);
 } catch (error) {
   console.error(`release: ${(error as Error).message}`);
   process.exitCode = 1;
 }
 
+function finishVersion(wanted: string): void {
+  if (wanted !== version) throw new Error(`the version is ${version}, not ${wanted}; pnpm changeset version sets it`);
+  renamePackedFiles(root, version);
+  runQuietly(root, 'pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile'); // it has the apps' version ranges
+  console.log(`The version is ${version}. Review CHANGELOG.md, commit, and run npm run release.`);
+}
+
 async function release(isReal: boolean, skipsTests: boolean): Promise<void> {
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
-  assertReleasable(version);
+  assertReleasable();
   await listOutdatedLibraries();
   if (!skipsTests)
     for (const tier of ['test', 'test:e2e', 'test:starts', 'test:versions', 'test:cluster'])
@@ -64,20 +68,22 @@ async function release(isReal: boolean, skipsTests: boolean): Promise<void> {
   );
 }
 
-function assertReleasable(version: string): void {
+function assertReleasable(): void {
   const git = (...args: string[]): string => runQuietly(root, 'git', ...args);
   const problems = [
     ...filesWithOtherVersion(root, version).map(
       (file) => `${file} names another version than ${version}; run npm run release -- --version ${version}`,
     ),
-    ...pendingChangesets(root).map((file) => `${file} is not in the changelog; run npm run release -- --version X.Y.Z`),
+    ...globSync('.changeset/*.md', { cwd: root }).map(
+      (file) => `${file} is not in the changelog; run pnpm changeset version`,
+    ),
   ];
   if (!readFileSync(join(root, 'CHANGELOG.md'), 'utf8').includes(`\n## ${version}\n`)) {
     problems.push(`CHANGELOG.md has no section "## ${version}"`);
   }
   if (git('status', '--porcelain') !== '') problems.push('the working tree has uncommitted changes');
   if (git('tag', '--list', `v${version}`) !== '')
-    problems.push(`the tag v${version} exists; set a new version with --version`);
+    problems.push(`the tag v${version} exists; set a new version with pnpm changeset version`);
   if (problems.length > 0) throw new Error(problems.join('\n  '));
 }
 

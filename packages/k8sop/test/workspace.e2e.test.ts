@@ -32,9 +32,9 @@ afterEach(async () => {
 afterAll(() => project[Symbol.asyncDispose]());
 
 describe('a fresh clone', { timeout: 600_000 }, () => {
-  it('builds, lints and type-checks with the scripts of the root', async () => {
+  it('builds, type-checks and lints one package', async () => {
     expect(await pnpm(clone, 'build', `--filter=${small}`)).toContain('2 successful');
-    expect(await pnpm(clone, 'typecheck', `--filter=${small}`)).toContain('1 successful');
+    expect(await pnpm(clone, 'turbo', 'run', 'typecheck', `--filter=${small}`)).toContain('1 successful');
     append(`${folder}/src/resolver.ts`, "console.log('left over');");
     await expect(pnpm(clone, 'turbo', 'run', 'lint', '--', folder)).rejects.toThrow('no-console');
   });
@@ -66,7 +66,8 @@ describe('a fresh clone', { timeout: 600_000 }, () => {
   });
 
   it("builds an app's packages before its types, and then runs npm test in its folder", async () => {
-    expect(await pnpm(clone, 'typecheck', '--filter=./apps/replicated-kv')).toContain('@k8sop/raft-level:build');
+    const output = await pnpm(clone, 'turbo', 'run', 'typecheck', '--filter=./apps/replicated-kv');
+    expect(output).toContain('@k8sop/raft-level:build');
     const app = join(clone, 'apps/replicated-kv');
     expect(await mustRun(app, 'npm', 'test', 'transport')).toMatch(/Tests +\d+ passed/);
   });
