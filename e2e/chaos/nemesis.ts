@@ -6,7 +6,7 @@ import { randomInt } from 'node:crypto';
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleepMs } from 'node:timers/promises';
-import type { DnsMood } from '../harness/dns-server.ts';
+import type { ClusterDns } from '../harness/cluster-dns.ts';
 import { parseStamp } from '../harness/fence-oracle.ts';
 import type { Link } from '../harness/network.ts';
 import type { Replica } from '../harness/replica.ts';
@@ -76,8 +76,8 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
 
 /** Faults that need network namespaces: partitions, DNS failures and full disks. */
 export const partitions: Readonly<Record<string, Nemesis>> = {
-  'DNS outage': async (stage) => dnsTrouble(stage, ['fails', 'is silent', 'knows no name']),
-  'DNS names others': async (stage) => dnsTrouble(stage, ['swaps']),
+  'DNS outage': async (stage) => dnsTrouble(stage, [{ mode: 'servfail' }, { mode: 'silent' }, { mode: 'nxdomain' }]),
+  'DNS names others': async (stage) => dnsTrouble(stage, [{ swaps: true }]),
   'full disk of leader': async (stage) => fillDisk(stage, await stage.awaitLeader()),
   'full disk of follower': async (stage) => fillDisk(stage, await follower(stage)),
   'partition leader': async (stage) => cut(stage, await stage.awaitLeader(), ['peers']),
@@ -221,16 +221,16 @@ async function cutInMidWrite(stage: Stage, { ordinal, lines }: Replica): Promise
 }
 
 /** One replica restarts and the leader is killed during the DNS failure: the others have only cached addresses. */
-async function dnsTrouble(stage: Stage, moods: readonly DnsMood[]): Promise<void> {
+async function dnsTrouble(stage: Stage, faults: readonly Partial<ClusterDns>[]): Promise<void> {
   const { dns } = stage;
   const again = await follower(stage);
-  dns.mood = moods[randomInt(moods.length)] ?? 'fails';
+  Object.assign(dns, faults[randomInt(faults.length)]);
   await kill(again);
   again.start();
   await sleepMs(randomInt(500, 1_500));
   await kill(await stage.awaitLeader());
   await sleepMs(randomInt(500, 1_500));
-  dns.mood = 'answers';
+  [dns.mode, dns.swaps] = ['table', false];
 }
 
 /** A replica that cannot store may neither acknowledge nor start. It is killed where its probes would have it restarted. */

@@ -110,9 +110,9 @@ async function rest(site: Site): Promise<string> {
   await create(site, 'rest');
   await reconciled(site, 'rest', 'first');
   await delay(requeueMs);
-  const before = { runs, requests: site.relay.requests };
+  const before = { runs, requests: site.relay.requestCount };
   await delay(restMs);
-  const sent = site.relay.requests - before.requests;
+  const sent = site.relay.requestCount - before.requests;
   if (runs === before.runs) throw new Error(`no reconcile within ${restMs} ms`);
   if (sent > 0) throw new Error(`${runs - before.runs} reconciles with nothing to do sent ${sent} requests`);
   return `${runs - before.runs} reconciles with nothing to do sent no request`;

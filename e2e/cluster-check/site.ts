@@ -13,8 +13,9 @@ import { type ClusterAuth, HttpKubeClient, type KubeObject, openClusterAuth, typ
 import { OperatorLog } from '../../packages/operator/src/testing/operator-log.ts';
 import { TestObjects } from '../../packages/operator/src/testing/test-objects.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import type { TcpProxy } from '../../packages/runtime/test/tcp-proxy.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
-import { Relay } from '../harness/relay.ts';
+import { openRelay } from './relay.ts';
 import { Check, elected, name, type Places, subject } from './subject.ts';
 
 export const label = 'k8sop.dev/cluster-check';
@@ -50,7 +51,7 @@ export class Site implements AsyncDisposable {
   /** As the user of the kubeconfig sees them. */
   readonly objects: TestObjects;
   readonly client: HttpKubeClient;
-  readonly relay: Relay;
+  readonly relay: TcpProxy;
   /** What `k8sop manifests` generates for the operator. */
   readonly manifests: readonly KubeObject[];
   /** The kubeconfig of the operator's ServiceAccount, through the relay. */
@@ -81,7 +82,7 @@ export class Site implements AsyncDisposable {
     const auth = await openClusterAuth({ kubeconfig, proxies });
     const client = opened.use(new HttpKubeClient({ auth, userAgent: name }));
     const credentials = await auth.credentials({ signal: AbortSignal.timeout(callLimitMs) });
-    const relay = opened.use(await Relay.open(proxyOf(credentials)));
+    const relay = opened.use(await openRelay(proxyOf(credentials)));
     await removeAll(client);
     const objects = new TestObjects(client, [Check], new OperatorLog());
     const definition = `${Check.plural}.${Check.apiVersion.split('/')[0]}`;
@@ -173,7 +174,7 @@ async function tokenOf(client: HttpKubeClient, namespace: string): Promise<strin
   return (object as { readonly status?: { readonly token?: string } }).status?.token ?? '';
 }
 
-function kubeconfigOf({ server, tls }: Credentials, relay: Relay, token: string): string {
+function kubeconfigOf({ server, tls }: Credentials, relay: TcpProxy, token: string): string {
   const cluster = {
     server,
     'proxy-url': relay.url,

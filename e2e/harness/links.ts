@@ -1,11 +1,9 @@
 /** TCP links between replicas, or to a server, each through a proxy of this process, so that a replica can be cut off. */
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { TcpProxy } from '../../packages/runtime/test/tcp-proxy.ts';
 
 export class Links implements AsyncDisposable {
   readonly #ports: readonly number[];
-  readonly #proxies = new Map<string, Server>();
-  readonly #sockets = new Set<{ readonly from: number; readonly to: number; readonly socket: Socket }>();
+  readonly #links: { readonly from: number; readonly to: number; readonly proxy: TcpProxy }[] = [];
   readonly #cut = new Set<number>();
 
   private constructor(ports: readonly number[]) {
@@ -27,14 +25,13 @@ export class Links implements AsyncDisposable {
 
   /** Where the link between the two begins. */
   port(from: number, to: number): number {
-    const proxy = this.#proxies.get(`${from}>${to}`) as Server;
-    return (proxy.address() as AddressInfo).port;
+    return this.#links.find((link) => link.from === from && link.to === to)?.proxy.port ?? 0;
   }
 
   /** Nothing passes from or to this replica any more. */
   cut(ordinal: number): void {
     this.#cut.add(ordinal);
-    for (const { from, to, socket } of this.#sockets) if (from === ordinal || to === ordinal) socket.destroy();
+    for (const { from, to, proxy } of this.#links) if (from === ordinal || to === ordinal) proxy.disconnect();
   }
 
   /** Undoes `cut`. */
@@ -43,31 +40,13 @@ export class Links implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const { socket } of this.#sockets) socket.destroy();
-    const closed = [...this.#proxies.values()].map((proxy) => once(proxy, 'close'));
-    for (const proxy of this.#proxies.values()) proxy.close();
-    await Promise.all(closed);
+    await Promise.all(this.#links.map(({ proxy }) => proxy[Symbol.asyncDispose]()));
   }
 
   async #proxy(from: number, to: number): Promise<void> {
-    const proxy = createServer((near) => {
-      if (this.#cut.has(from) || this.#cut.has(to)) return void near.destroy();
-      const far = connect(this.#ports[to] ?? 0, '127.0.0.1');
-      this.#join(from, to, near, far);
-      this.#join(from, to, far, near);
-    });
-    this.#proxies.set(`${from}>${to}`, proxy);
-    await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  }
-
-  #join(from: number, to: number, socket: Socket, other: Socket): void {
-    const entry = { from, to, socket };
-    this.#sockets.add(entry);
-    socket.pipe(other);
-    socket.on('error', () => {}); // a close event follows
-    socket.on('close', () => {
-      this.#sockets.delete(entry);
-      other.destroy();
-    });
+    const proxy = await TcpProxy.forward(() =>
+      this.#cut.has(from) || this.#cut.has(to) ? undefined : this.#ports[to],
+    );
+    this.#links.push({ from, to, proxy });
   }
 }

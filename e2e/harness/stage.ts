@@ -13,7 +13,7 @@ import { scaleStatefulSet } from '../../packages/operator/test/leader-election/s
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { ApiClient, type Thing } from '../../packages/operator/test/api-client.ts';
 import { type ApiProcess, startApiProcess } from './api-process.ts';
-import { type DnsServer, startDnsServer } from './dns-server.ts';
+import { type ClusterDns, startClusterDns } from './cluster-dns.ts';
 import type { Network } from './network.ts';
 import { nodeArguments } from './package-sources.ts';
 import { type LogLine, Replica } from './replica.ts';
@@ -53,7 +53,7 @@ export class Stage implements AsyncDisposable {
   readonly signal: AbortSignal;
   readonly #options: StageOptions;
   readonly #peers: string;
-  readonly #dns: DnsServer | undefined;
+  readonly #dns: ClusterDns | undefined;
   readonly #disks: readonly SmallDisk[];
   readonly #resources: AsyncDisposableStack;
   readonly #wiped = new Set<string>();
@@ -116,7 +116,7 @@ export class Stage implements AsyncDisposable {
   }
 
   /** Only on a stage with a network. */
-  get dns(): DnsServer {
+  get dns(): ClusterDns {
     if (this.#dns === undefined) throw new Error('this stage has no DNS');
     return this.#dns;
   }
@@ -258,7 +258,7 @@ export class Stage implements AsyncDisposable {
 interface Surroundings {
   /** As in `K8SOP_RAFT_PEERS`. */
   readonly peers: string;
-  readonly dns: DnsServer | undefined;
+  readonly dns: ClusterDns | undefined;
   readonly disks: readonly SmallDisk[];
 }
 
@@ -278,7 +278,7 @@ async function surround(opened: AsyncDisposableStack, { directory, count, networ
   }
   const ordinals = Array.from({ length: count }, (_, ordinal) => ordinal);
   const addresses = new Map(ordinals.map((ordinal) => [`${operatorName}-${ordinal}`, network.peerHost(ordinal)]));
-  const dns = opened.use(await startDnsServer({ addresses, host: network.apiHost }));
+  const dns = opened.use(await startClusterDns(addresses, network.apiHost));
   const disks: SmallDisk[] = [];
   for (const ordinal of ordinals) disks.push(opened.use(await SmallDisk.mount(diskDirectory(directory, ordinal))));
   const peers = ordinals.map((ordinal) => `${ordinal}=${network.peerHost(ordinal)}:${raftPort}`).join(',');

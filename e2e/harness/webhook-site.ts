@@ -2,9 +2,7 @@
  * A cluster without nodes in which releases of an operator with webhooks are deployed. The manifests are applied as generated. Replicas
  * run in this process with the generated service account, and a TCP proxy on loopback stands in for the Service.
  */
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -14,6 +12,7 @@ import { kindOf } from '@k8sop/builders/kinds';
 import type { AnyKind, Operator } from '@k8sop/operator';
 import { type ApiAccess, ApiClient } from '../../packages/operator/test/api-client.ts';
 import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import { TcpProxy } from '../../packages/runtime/test/tcp-proxy.ts';
 import { ControlPlane } from './control-plane.ts';
 import { kubeconfigText } from './kubeconfig-text.ts';
 
@@ -30,26 +29,18 @@ export class WebhookSite implements AsyncDisposable {
   #server!: AsyncDisposable;
   #directory = '';
   #turn = 0;
-  readonly #sockets = new Set<Socket>();
+  #proxy!: TcpProxy;
   readonly #replicas = new Map<RunningOperator, number | undefined>();
-  readonly #proxy: Server = createServer((socket) => {
-    const port = [...this.endpoints][this.#turn++ % this.endpoints.size];
-    if (port === undefined) return void socket.destroy();
-    const upstream = connect(port, '127.0.0.1');
-    this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket)));
-    socket.on('error', () => upstream.destroy()).pipe(upstream);
-    upstream.on('error', () => socket.destroy()).pipe(socket);
-  });
 
   static async start(server: 'embedded' | 'real'): Promise<WebhookSite> {
     const site = new WebhookSite();
-    await once(site.#proxy.listen(0, '127.0.0.1'), 'listening');
+    site.#proxy = await TcpProxy.forward(() => [...site.endpoints][site.#turn++ % site.endpoints.size]);
     site.#directory = await mkdtemp(join(tmpdir(), 'k8sop-webhooks-'));
     if (server === 'real') {
       const plane = await ControlPlane.start(AbortSignal.timeout(120_000));
       [site.#server, site.#access] = [plane, plane.access];
     } else {
-      const services = { [`${operatorName}/${serviceName}`]: `https://127.0.0.1:${site.#port}` };
+      const services = { [`${operatorName}/${serviceName}`]: `https://127.0.0.1:${site.#proxy.port}` };
       const api = await startApiServer({ auth: 'rbac', services });
       site.#server = { [Symbol.asyncDispose]: () => api.stop() };
       site.#access = { url: api.url, ca: api.ca, token: api.token() };
@@ -62,7 +53,7 @@ export class WebhookSite implements AsyncDisposable {
   /** As `kubectl apply --server-side` does. The Service becomes an alias of this machine, after a dry run of the generated one. */
   async apply<K extends AnyKind>(operator: Operator<K, never>): Promise<void> {
     const withPort = (key: string, value: object): object =>
-      key === 'service' ? { ...value, port: this.#port } : value;
+      key === 'service' ? { ...value, port: this.#proxy.port } : value;
     for (const object of JSON.parse(JSON.stringify((await operator.manifests()).objects, withPort)) as KubeObject[]) {
       const path = `${pathOf(object)}?fieldManager=kubectl`;
       if (object.kind !== 'Service') await this.admin.patch(path, object, 'apply');
@@ -106,13 +97,8 @@ export class WebhookSite implements AsyncDisposable {
     await this.stopReplicas();
     await this.admin[Symbol.asyncDispose]();
     await this.#server[Symbol.asyncDispose]();
-    for (const socket of this.#sockets) socket.destroy();
-    this.#proxy.close();
+    await this.#proxy[Symbol.asyncDispose]();
     await rm(this.#directory, { recursive: true });
-  }
-
-  get #port(): number {
-    return (this.#proxy.address() as AddressInfo).port;
   }
 
   async #startReplica<K extends AnyKind>(operator: Operator<K, never>, kubeconfig: string): Promise<RunningOperator> {

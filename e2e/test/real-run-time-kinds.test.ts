@@ -3,14 +3,12 @@
  * would disturb other tests, so these have a control plane of their own. It checks changes of owner references as OpenShift does.
  */
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import { type AddressInfo, connect, createServer } from 'node:net';
-import { pipeline } from 'node:stream';
 import { ConfigMap, kindOf, Namespace, PersistentVolume, PersistentVolumeClaim, Secret } from '@k8sop/builders/kinds';
 import { type AnyKind, kindsIn, type KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/operator/test/api-client.ts';
+import { TcpProxy } from '../../packages/runtime/test/tcp-proxy.ts';
 import {
   Bundle,
   bundle,
@@ -38,7 +36,7 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
   let plane: ControlPlane;
   let kubeconfig: string;
   /** What the API server has sent to the operator. */
-  let receivedBytes = 0;
+  let relay: TcpProxy;
 
   const pathOf = (kind: AnyKind, name: string, namespace = 'default') => `${collectionPath(kind, namespace)}/${name}`;
   const put = (kind: AnyKind, object: KubeObject) =>
@@ -52,24 +50,13 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
   const disappears = (path: string) => vi.waitFor(async () => expect(await api.get(path)).toBeUndefined(), patience);
   const launch = () => RunningOperator.launch(kubeconfig, operator.probes(false));
 
-  /** Returns the port of a relay that counts `receivedBytes`. */
-  async function relayTo(port: number): Promise<number> {
-    const relay = createServer((socket) => {
-      const server = connect(port, '127.0.0.1').on('data', (chunk) => (receivedBytes += chunk.length));
-      pipeline(socket, server, socket, () => {});
-    });
-    await once(relay.listen(0, '127.0.0.1'), 'listening');
-    resources.defer(() => void relay.close());
-    return (relay.address() as AddressInfo).port;
-  }
-
   /** Applies the operator's manifests. Returns a kubeconfig of its service account. */
   async function install(installed: Operator<AnyKind, never>, name: string): Promise<string> {
     const { objects } = await installed.manifests({ name });
     for (const object of objects.filter(({ kind }) => kind !== 'Deployment'))
       await put(kindOf(object.apiVersion, object.kind) as AnyKind, object);
     const { status } = await api.create(`/api/v1/namespaces/${name}/serviceaccounts/${name}/token`, { spec: {} });
-    const server = `https://127.0.0.1:${await relayTo(Number(new URL(plane.access.url).port))}`;
+    const server = `https://127.0.0.1:${relay.port}`;
     const cluster = { server, 'certificate-authority-data': Buffer.from(plane.access.ca).toString('base64') };
     const file = `${plane.kubeconfig}-${name}`;
     await writeFile(file, kubeconfigText(cluster, (status as { token: string }).token), { mode: 0o600 });
@@ -80,6 +67,7 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
     const admissionPlugins = ['OwnerReferencesPermissionEnforcement'];
     plane = resources.use(await ControlPlane.start(AbortSignal.timeout(170_000), { admissionPlugins }));
     api = resources.use(new ApiClient(plane.access));
+    relay = resources.use(await TcpProxy.forward(() => Number(new URL(plane.access.url).port)));
     kubeconfig = await install(operator, 'bundle-operator');
     for (const object of [Gadget.crd().toJSON(), manifestOf(Namespace, 'away')])
       await put(kindOf(object.apiVersion, object.kind) as AnyKind, object);
@@ -147,14 +135,14 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
       }
     };
     await createForeign('listed');
-    receivedBytes = 0;
+    const bytesBefore = relay.receivedBytes;
     await using _running = launch();
     await put(Bundle, bundle('crowded', [manifestOf(ConfigMap, 'mine')]));
     await appears(pathOf(ConfigMap, 'mine'));
     await createForeign('watched');
     await api.delete(pathOf(ConfigMap, 'mine'));
     await appears(pathOf(ConfigMap, 'mine'));
-    expect(receivedBytes).toBeLessThan(300_000); // either half of the foreign objects has over 1 MB
+    expect(relay.receivedBytes - bytesBefore).toBeLessThan(300_000); // either half of the foreign objects has over 1 MB
   });
 
   it('deletes the first two children with an owner whose third manifest is invalid', async () => {

@@ -1,5 +1,6 @@
 /** Runs the writes of one history against the API server and the reference, and compares the two after each step. */
 import { isDeepStrictEqual } from 'node:util';
+import { isObject } from '@k8sop/builders/syntax';
 import { withoutApplyMarks } from '../../../packages/operator/src/webhooks/conversion/apply-marks.ts';
 import type { VersionedObject } from '../../../packages/operator/src/webhooks/conversion/converter.ts';
 import type { Answer } from '../../../packages/operator/test/api-client.ts';
@@ -250,9 +251,7 @@ function differenceOf(expected: Fields, actual: Fields, version: VersionNumber):
 }
 
 function mergePatch(before: unknown, after: unknown): unknown {
-  const isMap = (value: unknown): value is Record<string, unknown> =>
-    typeof value === 'object' && value !== null && !Array.isArray(value);
-  if (!isMap(before) || !isMap(after)) return after ?? null;
+  if (!isObject(before) || !isObject(after)) return after ?? null;
   const changed = Object.keys({ ...before, ...after }).filter((name) => !isDeepStrictEqual(before[name], after[name]));
   return Object.fromEntries(changed.map((name) => [name, mergePatch(before[name], after[name])]));
 }

@@ -1,4 +1,4 @@
-/** Admission webhooks, with real servers: which are called, the effect of their responses, and failed calls. */
+/** Admission webhooks, served over HTTPS: which are called, the effect of their responses, and failed calls. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { ApiClient, configMap } from './api-client.ts';
 import { manualClock, startApiServer } from '../src/index.ts';

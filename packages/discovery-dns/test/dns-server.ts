@@ -1,19 +1,18 @@
-/**
- * A small real DNS server on loopback (UDP and TCP, RFC 1035): responds from a table that the test changes while it
- * runs.
- */
+/** The DNS server of all tests (UDP and TCP, RFC 1035). It responds from a table that the test changes while it runs. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server, type Socket as TcpSocket } from 'node:net';
+import { type AddressInfo, createServer, type Socket as TcpSocket } from 'node:net';
 
 export type DnsAnswer = { addresses?: string[]; services?: { target: string; port: number }[] };
 
 export interface DnsServer extends AsyncDisposable {
-  /** `127.0.0.1:port`, as `dnsResolver({ servers })` accepts it. */
+  /** `host:port`, as `dnsResolver({ servers })` accepts it. */
   readonly address: string;
   /** Names queried, newest last. */
   readonly asked: string[];
   readonly names: Map<string, DnsAnswer>;
+  /** Reads the table. */
+  readonly lookup: (name: string) => DnsAnswer | undefined;
   /** The response to every query: the table, an error, or silence. A name that the table lacks has NXDOMAIN. */
   mode: 'table' | 'servfail' | 'nxdomain' | 'refused' | 'silent';
   /** Responses over UDP are empty and have the truncation bit set. */
@@ -28,13 +27,18 @@ const types = { a: 1, srv: 33 };
 const codes = { servfail: 2, nxdomain: 3, refused: 5 };
 const truncated = 0x0200;
 
-export async function startDnsServer(): Promise<DnsServer> {
+/** @param lookup replaces the table `names` */
+export async function startDnsServer(
+  { host, port }: { readonly host: string; readonly port: number } = { host: '127.0.0.1', port: 0 },
+  lookup?: DnsServer['lookup'],
+): Promise<DnsServer> {
   const tcp = createServer();
   const socket = createSocket('udp4');
   const server: DnsServer = {
     address: '',
     asked: [],
     names: new Map(),
+    lookup: lookup ?? ((name) => server.names.get(name)),
     mode: 'table',
     truncates: false,
     loses: 0,
@@ -53,18 +57,11 @@ export async function startDnsServer(): Promise<DnsServer> {
     }
   });
   tcp.on('connection', (client) => serveTcp(server, client));
-  const port = await listen(tcp, socket);
-  return Object.assign(server, { address: `127.0.0.1:${port}` });
-}
-
-/** One port for both; it is not retried if only TCP can bind it. */
-async function listen(tcp: Server, udp: ReturnType<typeof createSocket>): Promise<number> {
-  tcp.listen(0, '127.0.0.1');
-  await once(tcp, 'listening');
-  const { port } = tcp.address() as AddressInfo;
-  udp.bind(port, '127.0.0.1');
-  await once(udp, 'listening');
-  return port;
+  // One port for both; it is not retried if only TCP can bind it.
+  await once(tcp.listen(port, host), 'listening');
+  const bound = (tcp.address() as AddressInfo).port;
+  await once(socket.bind(bound, host), 'listening');
+  return Object.assign(server, { address: `${host}:${bound}` });
 }
 
 /** RFC 1035 §4.2.2: each message follows its length. */
@@ -91,7 +88,7 @@ function respondTo(server: DnsServer, query: Buffer): Buffer | undefined {
   server.asked.push(name);
   if (server.mode === 'silent') return undefined;
   if (server.mode !== 'table') return response(query, end, [], codes[server.mode]);
-  const answer = server.names.get(name);
+  const answer = server.lookup(name);
   return answer === undefined
     ? response(query, end, [], codes.nxdomain)
     : response(query, end, recordsOf(answer, type));

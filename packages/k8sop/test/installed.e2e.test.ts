@@ -6,7 +6,7 @@ import { copyFile, cp, mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ConnectProxy } from '../../runtime/test/connect-proxy.ts';
+import { TcpProxy } from '../../runtime/test/tcp-proxy.ts';
 import { DevSession } from '../../cli/test/dev-session.ts';
 import { checkout, EmptyProject, mustRun, type Outcome, pnpm, run } from '../../cli/test/empty-project.ts';
 import { check, compile, deploy, deployed, fromRoot, quickStart, expectedCheck } from './new-operator.ts';
@@ -398,7 +398,7 @@ describe('the installed package k8sop', () => {
     'reaches the API server by $by, however the program configures its own copy of undici',
     async ({ clusterFields, env, tunnels }) => {
       await using api = await startApiServer();
-      await using proxy = await ConnectProxy.start();
+      await using proxy = await TcpProxy.tunnel();
       const host = `0.0.0.0:${new URL(api.url).port}`; // a loopback name would bypass the proxy
       const cluster = {
         server: `https://${host}`,

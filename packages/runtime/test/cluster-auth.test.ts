@@ -18,7 +18,7 @@ import { openClusterAuth } from '../src/client/open-cluster-auth.ts';
 import { type Leadership, unelectedLeadership } from '../src/leadership-gate.ts';
 import type { KubeObject } from '../src/object/kube-object.ts';
 import { ManualClock } from '../src/testing/manual-clock.ts';
-import { ConnectProxy } from './connect-proxy.ts';
+import { TcpProxy } from './tcp-proxy.ts';
 import { configMap, configMapKind, until } from './test-cluster.ts';
 
 const { signal } = new AbortController();
@@ -213,7 +213,7 @@ describe('kubeconfig', () => {
   });
 
   it('connects through an HTTP proxy', async () => {
-    await using proxy = await ConnectProxy.start();
+    await using proxy = await TcpProxy.tunnel();
     expect(await listWith(await openWith(kubeconfig({ cluster: { 'proxy-url': proxy.url } })))).toBe(0);
     expect(proxy.targets).toEqual([`127.0.0.1:${server.port}`]);
   });
@@ -238,7 +238,7 @@ describe('kubeconfig', () => {
   });
 
   it('resets the proxy tunnel of a write that is aborted by the loss of leadership', async () => {
-    await using proxy = await ConnectProxy.start();
+    await using proxy = await TcpProxy.tunnel();
     const auth = await openWith(kubeconfig({ cluster: { 'proxy-url': proxy.url } }));
     await using client = new HttpKubeClient({ auth });
     const lease = new AbortController();

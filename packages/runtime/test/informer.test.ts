@@ -12,7 +12,7 @@ import type { KubeObject } from '../src/object/kube-object.ts';
 import type { ResourceKind } from '../src/object/resource-kind.ts';
 import { seededRandom } from '../src/random.ts';
 import { ManualClock } from '../src/testing/manual-clock.ts';
-import { SocketProxy } from './socket-proxy.ts';
+import { TcpProxy } from './tcp-proxy.ts';
 import { type ConfigMap, configMap, configMapKind, TestCluster, until } from './test-cluster.ts';
 
 const { signal } = new AbortController();
@@ -393,13 +393,15 @@ describe('informer', () => {
 
 describe('sockets', () => {
   let cluster: TestCluster;
-  let proxy: SocketProxy;
+  let proxy: TcpProxy;
+  let url: string;
   let client: HttpKubeClient;
 
   beforeEach(async () => {
     cluster = await TestCluster.start({ controllers: 'none' });
-    proxy = await SocketProxy.start(cluster.server.port);
-    client = new HttpKubeClient({ auth: tokenAuth(cluster.server, proxy.url) });
+    proxy = await TcpProxy.forward(() => cluster.server.port);
+    url = `https://127.0.0.1:${proxy.port}`;
+    client = new HttpKubeClient({ auth: tokenAuth(cluster.server, url) });
   });
 
   afterEach(async () => {
@@ -462,13 +464,13 @@ describe('sockets', () => {
     for (const name of ['before', 'after']) {
       await cluster.client.create(configMapKind, configMap(name), { signal });
       await until(() => informer.get({ namespace: 'default', name }) !== undefined);
-      proxy.cut();
+      proxy.disconnect();
     }
     expect(returns).toBe(0);
   });
 
   it('after a request times out on a dead connection, its retry opens a new one instead of trying the idle ones', async () => {
-    await using manual = new HttpKubeClient({ auth: tokenAuth(cluster.server, proxy.url), readTimeoutMs: 1_500 });
+    await using manual = new HttpKubeClient({ auth: tokenAuth(cluster.server, url), readTimeoutMs: 1_500 });
     const get = (): Promise<unknown> => manual.get(configMapKind, { namespace: 'default', name: 'a' }, { signal });
     await Promise.all(Array.from({ length: 8 }, get)); // more idle connections than a call has attempts
     proxy.freeze();
@@ -476,7 +478,7 @@ describe('sockets', () => {
   }, 20_000);
 
   it('a write that still waits for a connection when the lease expires is never sent', async () => {
-    await using narrow = new HttpKubeClient({ auth: tokenAuth(cluster.server, proxy.url), maxInflightRequests: 1 });
+    await using narrow = new HttpKubeClient({ auth: tokenAuth(cluster.server, url), maxInflightRequests: 1 });
     let held = true;
     const assertHeld = (): void => [leadershipOver, () => {}][Number(held)]?.();
     const fence: Leadership = { ...unelectedLeadership, assertHeld };

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { TlsMaterial } from '../src/client/cluster-auth.ts';
 import { HttpKubeClient } from '../src/client/http-kube-client.ts';
-import { ConnectProxy } from './connect-proxy.ts';
+import { TcpProxy } from './tcp-proxy.ts';
 import { configMapKind } from './test-cluster.ts';
 
 let folder: string;
@@ -55,7 +55,7 @@ describe('a CA file with only an intermediate', { timeout: 30_000 }, () => {
   });
 
   it('is trusted through a proxy', async () => {
-    await using proxy = await ConnectProxy.start();
+    await using proxy = await TcpProxy.tunnel();
     expect(await createIn('ours', { ca: read('ours.crt'), proxyUrl: proxy.url })).toHaveProperty(
       'object.metadata.name',
       'one',

@@ -18,7 +18,7 @@ import { silentLogger } from '../src/logger.ts';
 import type { KubeObject } from '../src/object/kube-object.ts';
 import type { ResourceKind } from '../src/object/resource-kind.ts';
 import { ManualClock } from '../src/testing/manual-clock.ts';
-import { ConnectProxy } from './connect-proxy.ts';
+import { TcpProxy } from './tcp-proxy.ts';
 import { until } from './test-cluster.ts';
 
 interface SelfSubjectReview extends KubeObject {
@@ -190,7 +190,7 @@ describe('authenticates as the same user as kubectl', () => {
   });
 
   it('through the proxy of the environment', async () => {
-    await using proxy = await ConnectProxy.start();
+    await using proxy = await TcpProxy.tunnel();
     await using proxied = await Kubectl.open('', { HTTPS_PROXY: proxy.url });
     const address = `api.example:${server.port}`;
     await writeFile(

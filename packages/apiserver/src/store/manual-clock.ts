@@ -1,4 +1,4 @@
-/** A clock that stands still until a test moves it. */
+/** A clock that stands still until a test moves it. The package graph forbids sharing the runtime's or Raft's. */
 import type { Clock, Timer } from './clock.ts';
 import { parseDuration } from './duration.ts';
 

@@ -1,4 +1,4 @@
-/** A clock that moves only when the test advances it: the `Clock` port for tests. */
+/** A clock that moves only when the test advances it: the `Clock` port for tests. raft-core may import no other package's clock. */
 import type { Clock } from '../ports/clock.ts';
 
 interface Timer {

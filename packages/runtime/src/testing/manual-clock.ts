@@ -1,4 +1,4 @@
-/** A clock that stands still until a test advances it. */
+/** A clock that stands still until a test advances it. The package graph forbids sharing Raft's or the embedded server's. */
 import type { Clock, Timer } from '../clock.ts';
 
 interface Pending {
