@@ -1,4 +1,5 @@
 /** The lines of `k8sop dev` below a reconcile: each object that it has written, with the old and new values of its fields. */
+import { isObject } from '@k8sop/builders/syntax';
 import { describeAction, type FieldChange, fieldName, reportedTitle } from '@k8sop/runtime';
 import { printable } from '../terminal.ts';
 import type { DevReconcile } from './reconcile-trace.ts';
@@ -45,9 +46,7 @@ function describeField({ path, before, after }: FieldChange): string {
 
 /** A variable is shown by its `value`, and a condition by its `status`. Other maps are too long for a line, and a finalizer is its own name. */
 function withValue(name: string, value: unknown): string {
-  const isMap = typeof value === 'object' && value !== null && !Array.isArray(value);
-  const fields = value as { readonly value?: unknown; readonly status?: unknown };
-  const shown = isMap ? (fields.value ?? fields.status) : value;
+  const shown = isObject(value) ? (value['value'] ?? value['status']) : value;
   return shown === undefined || name.startsWith('finalizer ') ? '' : `: ${excerpt(textOf(shown), 0)}`;
 }
 

@@ -1,8 +1,9 @@
 /** Publishes the verdict of each admission for `k8sop dev`. Without that subscriber it does nothing. */
 import { channel } from 'node:diagnostics_channel';
+import type { JsonPatchOperation } from '@k8sop/builders';
 import { devChannelName, type KubeObject } from '@k8sop/runtime';
 import { guardPath } from '../webhook-paths.ts';
-import { jsonPatch, type PatchOperation } from './json-patch.ts';
+import { jsonPatch } from './json-patch.ts';
 
 /** What one webhook has decided about one request. */
 export interface AdmissionReport {
@@ -47,7 +48,7 @@ export function reportAdmission(
   const { name, generateName = '' } = object.metadata;
   const patch =
     verdict.object === undefined
-      ? (JSON.parse(Buffer.from(verdict.patch ?? '', 'base64').toString() || '[]') as readonly PatchOperation[])
+      ? (JSON.parse(Buffer.from(verdict.patch ?? '', 'base64').toString() || '[]') as readonly JsonPatchOperation[])
       : jsonPatch(object, verdict.object);
   const admission: AdmissionReport = {
     webhook,

@@ -1,10 +1,10 @@
 /** Decodes an AdmissionReview and encodes its response. Not here: the decision. */
+import type { JsonPatchOperation } from '@k8sop/builders';
 import { isObject } from '@k8sop/builders/syntax';
 import type { VersionedObject } from '../conversion/converter.ts';
 import { parseExact } from '../exact-json.ts';
 import { memberOf } from '../json-object.ts';
 import { reportAdmission } from './admission-report.ts';
-import type { PatchOperation } from './json-patch.ts';
 import type { ReviewOutcomes } from '../review-outcomes.ts';
 import { notJson, type Route } from '../webhook-route.ts';
 
@@ -37,7 +37,7 @@ export function denied(code: 422 | 500, message: string): Verdict {
   return { allowed: false, status: { code, reason: code === 422 ? 'Invalid' : 'InternalError', message } };
 }
 
-export function patched(patch: readonly PatchOperation[]): Verdict {
+export function patched(patch: readonly JsonPatchOperation[]): Verdict {
   if (patch.length === 0) return allowed;
   return { ...allowed, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') };
 }

@@ -1,24 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { jsonPatch, type PatchOperation } from './json-patch.ts';
-
-/** RFC 6902, as far as `jsonPatch` uses it. */
-function applied(document: unknown, patch: readonly PatchOperation[]): unknown {
-  const root = structuredClone({ '': document });
-  const edit = (path: string, removes: number, ...values: unknown[]): unknown => {
-    const names = path.split('/').map((name) => name.replaceAll('~1', '/').replaceAll('~0', '~'));
-    const last = names.pop() ?? '';
-    const parent = names.reduce((value, name) => value[name] as typeof value, root as Record<string, unknown>);
-    if (Array.isArray(parent)) return parent.splice(Number(last), removes, ...values)[0];
-    return values.length === 0 ? delete parent[last] : (parent[last] = values[0]);
-  };
-  for (const step of patch) {
-    if (step.op === 'remove') edit(step.path, 1);
-    else if (step.op === 'move') edit(step.path, 0, edit(step.from, 1));
-    else edit(step.path, step.op === 'add' ? 0 : 1, step.value);
-  }
-  return root[''];
-}
+import { applyJsonPatch } from '../../../../builders/src/edit/json-patch.ts';
+import { jsonPatch } from './json-patch.ts';
 
 const leaf = fc.constantFrom<unknown>('a', 'b', 1, null);
 const { value } = fc.letrec((tie) => ({
@@ -34,7 +17,7 @@ const list = fc.array(value, { maxLength: 6 }).map((items) => JSON.parse(JSON.st
 it('turns any value into any other', () => {
   fc.assert(
     fc.property(list, list, (before, after) => {
-      expect(applied(before, jsonPatch(before, after))).toEqual(after);
+      expect(applyJsonPatch(structuredClone(before), jsonPatch(before, after))).toEqual(after);
     }),
     { numRuns: 500 },
   );

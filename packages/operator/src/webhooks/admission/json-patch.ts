@@ -4,16 +4,12 @@
  * Guarantees: the patch holds no value that `before` has at the same place, or in an item that only moved. Whatever JavaScript cannot
  * represent, such as an integer above 2^53, therefore stays as the API server has it.
  */
+import type { JsonPatchOperation } from '@k8sop/builders';
 import { isObject, sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
 import { memberOf } from '../json-object.ts';
 
-export type PatchOperation =
-  | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: unknown }
-  | { readonly op: 'remove'; readonly path: string }
-  | { readonly op: 'move'; readonly from: string; readonly path: string };
-
-export function jsonPatch(before: unknown, after: unknown): readonly PatchOperation[] {
+export function jsonPatch(before: unknown, after: unknown): readonly JsonPatchOperation[] {
   return [...changes(before, after, '')];
 }
 
@@ -26,7 +22,7 @@ export function contains(whole: unknown, part: unknown): boolean {
   return Object.keys(part).every((name) => contains(memberOf(whole, name), part[name]));
 }
 
-function* changes(before: unknown, after: unknown, path: string): Generator<PatchOperation> {
+function* changes(before: unknown, after: unknown, path: string): Generator<JsonPatchOperation> {
   if (before === after) return;
   if (Array.isArray(before) && Array.isArray(after)) {
     if (!sameJson(before, after)) yield* listChanges(before, after, path);
@@ -39,7 +35,11 @@ function* changes(before: unknown, after: unknown, path: string): Generator<Patc
   else yield { op: before === undefined ? 'add' : 'replace', path, value: after };
 }
 
-function* listChanges(before: readonly unknown[], after: readonly unknown[], path: string): Generator<PatchOperation> {
+function* listChanges(
+  before: readonly unknown[],
+  after: readonly unknown[],
+  path: string,
+): Generator<JsonPatchOperation> {
   const origins = originsOf(before, after);
   const used = new Set(origins);
   for (let index = before.length - 1; index >= 0; index -= 1) {

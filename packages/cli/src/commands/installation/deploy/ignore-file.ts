@@ -2,11 +2,24 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, matchesGlob, posix } from 'node:path';
 
+export interface IgnoreFile {
+  readonly file: string;
+  readonly ignores: (path: string) => boolean;
+}
+
+/** A file that does not exist ignores nothing. */
+export function ignoreFiles(containerfile: string, engine: string): readonly IgnoreFile[] {
+  return pathsOf(containerfile, engine).map((file) => {
+    const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+    return { file, ignores: (path) => isIgnored(path, lines) };
+  });
+}
+
 /**
  * Docker reads no `.containerignore`, and the others prefer it. A file that is named after the Containerfile replaces the context's,
  * but not in older engines, so both count.
  */
-export function ignoreFiles(containerfile: string, engine: string): readonly string[] {
+function pathsOf(containerfile: string, engine: string): readonly string[] {
   const names = engine === 'docker' ? ['.dockerignore'] : ['.containerignore', '.dockerignore'];
   const own = names.map((name) => containerfile + name).filter((path) => existsSync(path));
   const shared = names.map((name) => join(dirname(containerfile), name)).find((path) => existsSync(path));
@@ -15,7 +28,7 @@ export function ignoreFiles(containerfile: string, engine: string): readonly str
 }
 
 /** The last line that matches the path, or a folder above it, decides. An exception inside a folder exposes that folder. */
-export function isIgnored(path: string, lines: readonly string[]): boolean {
+function isIgnored(path: string, lines: readonly string[]): boolean {
   // With a letter before each part, a glob also matches names that begin with a dot.
   const lettered = (text: string): string => text.replaceAll(/(?<=^|\/)(?!\*\*(\/|$))/g, 'x');
   const last = lines
@@ -26,9 +39,4 @@ export function isIgnored(path: string, lines: readonly string[]): boolean {
       return matches || (line.startsWith('!') && pattern.startsWith(`${path}/`));
     });
   return last !== undefined && !last.startsWith('!');
-}
-
-/** Empty if the file does not exist. */
-export function linesOf(file: string): readonly string[] {
-  return existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
 }

@@ -1,7 +1,7 @@
 /** Tests and `k8sop dev` can read a file of `src` that the image lacks. Only the author knows whether the code needs it. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { ignoreFiles, isIgnored, linesOf } from './ignore-file.ts';
+import { ignoreFiles } from './ignore-file.ts';
 
 const namedFiles = 5;
 
@@ -18,9 +18,8 @@ export function ignoredSourcesWarning(
     .filter((entry) => !entry.isDirectory())
     .map(({ parentPath, name }) => relative(context, join(parentPath, name)).replaceAll(sep, '/'))
     .filter((path) => !/(^|\/)(\.|node_modules\/)|\.[cm]?ts$/.test(path));
-  for (const file of ignoreFiles(containerfile, engine)) {
-    const lines = linesOf(file);
-    const [first, ...others] = paths.filter((path) => isIgnored(path, lines)).sort();
+  for (const { file, ignores } of ignoreFiles(containerfile, engine)) {
+    const [first, ...others] = paths.filter(ignores).sort();
     if (first === undefined) continue;
     const more = others.length < namedFiles ? '' : ` and ${others.length + 1 - namedFiles} more`;
     const names = [first, ...others].slice(0, namedFiles).join(', ') + more;

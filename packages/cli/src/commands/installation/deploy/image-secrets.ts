@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { CommandError } from '../../command-error.ts';
-import { ignoreFiles, isIgnored, linesOf } from './ignore-file.ts';
+import { ignoreFiles } from './ignore-file.ts';
 
 const secretName = /^\.env(?!.*\.(example|sample|template)$)|^\.kube$|kubeconfig/;
 
@@ -17,9 +17,8 @@ export function assertNoSecrets(containerfile: string, ownPackage: string | unde
     )
     .map((path) => relative(context, path).replaceAll(sep, '/'))
     .filter((path) => !path.startsWith('../'));
-  for (const file of ignoreFiles(containerfile, engine)) {
-    const lines = linesOf(file);
-    const secret = secrets.find((path) => !isIgnored(path, lines));
+  for (const { file, ignores } of ignoreFiles(containerfile, engine)) {
+    const secret = secrets.find((path) => !ignores(path));
     if (secret === undefined) continue;
     const message = `the build's context would hold ${secret}; list it in ${file}, below any line with "!" that matches it`;
     throw new CommandError('SECRET_IN_CONTEXT', message);
