@@ -14,6 +14,7 @@ const web = { apiVersion: 'apps/v1', kind: 'Deployment', namespace: 'default', n
 const child: Trigger = { ...web, reason: 'owned' };
 const sibling: Trigger = { ...child, name: 'db' };
 const pod: Trigger = { reason: 'watched', kind: 'Pod', namespace: 'default', name: 'web-0' };
+const route: Trigger = { ...pod, kind: 'HTTPRoute', name: 'web' };
 const timer: Trigger = { reason: 'requeue' };
 
 const values = {
@@ -66,7 +67,8 @@ describe('ten changes of a field of a child', () => {
 
   it.each<Series>([
     { value: 'a string' },
-    { value: 'a string', triggers: [pod, child] },
+    { value: 'a time with milliseconds', triggers: [pod, child] },
+    { value: 'an order', triggers: [pod, child] },
     { value: 'a string', everyMs: 299_000 },
     { value: 'an ISO time', triggers: [pod, child], pauses: true },
     { value: 'a Unix time', pauses: true },
@@ -78,6 +80,8 @@ describe('ten changes of a field of a child', () => {
   it.each<Series>([
     { value: 'a number' },
     { value: 'a string', pauses: true },
+    { value: 'a string', triggers: [route, child] },
+    { value: 'a string', triggers: [{ reason: 'watched' }, child] },
     { value: 'an ISO time', pauses: true, pauseAfterMs: 1_000, everyMs: 5_000 },
     { value: 'a time with milliseconds', pauses: true },
     { value: 'a resourceVersion', pauses: true },

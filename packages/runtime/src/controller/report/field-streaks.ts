@@ -57,8 +57,11 @@ export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcil
     reconcile.startedMs < streak.mayPauseUntilMs ||
     unknown.includes(streak.subject) ||
     changed.some((field) => isSameField(field, streak));
+  // A hash of watched objects changes with each of them, and looks like a random value.
+  const mayMirror = reconcile.triggers.some((trigger) => !counted.includes(titleOf(trigger, key)));
   const grown = changed
     .filter(({ subject }) => counted.includes(subject))
+    .filter((field) => !mayMirror || changesTime(field, wallMs) || changesOnlyOrder(field))
     .map((field) => ({
       ...grow(live, field),
       expiresAtMs: nowMs + childExpiryMs,
