@@ -42,7 +42,7 @@ const operator = [
   ...raft,
 ];
 /** Types, API definitions and parsers, but no builder: the server's validation is an independent check on theirs. */
-const buildersForServer = ['k8s', 'kubectl-yaml', 'quantity', 'schema', 'syntax'];
+const buildersForServer = ['internal', 'k8s', 'kubectl-yaml', 'quantity', 'schema', 'syntax'];
 const apiserver = [
   ...'node:* @bufbuild/protobuf/wire re2js @peculiar/x509 reflect-metadata sorted-btree undici ws yaml'.split(' '),
   ...buildersForServer.map((entry) => `@k8sop/builders/${entry}`),

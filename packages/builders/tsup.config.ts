@@ -19,6 +19,7 @@ const library = {
 const tools = {
   command: 'src/bin/index.ts',
   'file-text': 'src/values/file-text.ts',
+  internal: 'src/internal.ts',
   kinds: 'src/kinds/index.ts',
   'kubectl-yaml': 'src/values/kubectl-yaml.ts',
   quantity: 'src/values/quantity-value.ts',

@@ -31,7 +31,7 @@ export function entries(): Entry[] {
       };
       return Object.entries(exports).flatMap(([path, target]) => {
         const source = typeof target === 'string' ? undefined : target['@k8sop/source'];
-        if (source === undefined || path.startsWith('./k8s/')) return [];
+        if (source === undefined || path === './internal' || path.startsWith('./k8s/')) return [];
         const file = `${[basename(folder), ...path.split('/').slice(1)].join('-')}.api.md`;
         return [{ title: name + path.slice(1), source: resolve(folder, source), report: resolve(folder, 'etc', file) }];
       });

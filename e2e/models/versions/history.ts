@@ -1,6 +1,6 @@
 /** Runs the writes of one history against the API server and the reference, and compares the two after each step. */
 import { isDeepStrictEqual } from 'node:util';
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import { withoutApplyMarks } from '../../../packages/operator/src/webhooks/conversion/apply-marks.ts';
 import type { VersionedObject } from '../../../packages/operator/src/webhooks/conversion/converter.ts';
 import type { Answer } from '../../../packages/operator/test/api-client.ts';

@@ -54,11 +54,6 @@ export type {
 } from './controller/report/reconcile-report.ts';
 
 // For implementers
-export { describeFields, type FieldChange, fieldChanges, fieldName } from './object/field-changes.ts';
-export { contentChanges, heldPods, rollsPods, statusChanges } from './object/object-changes.ts';
-export { observeWrites } from './controller/report/observe-writes.ts';
-export { describeAction, describeLoop, titleOf as reportedTitle } from './controller/report/reconcile-report.ts';
-export { devChannelName, type ReportWithValues } from './controller/report/reconcile-reporter.ts';
 export { type Clock, sleep, systemClock, type Timer } from './clock.ts';
 export type { LogFields, Logger } from './logger.ts';
 export { silentLogger } from './logger.ts';
@@ -106,3 +101,15 @@ export {
 } from './manager/manager.ts';
 export { PrometheusMetrics } from './manager/prometheus-metrics.ts';
 export { listenForShutdown, type SignalSource } from './manager/shutdown-signals.ts';
+
+// Internal: for k8sop's own packages. These names stay here only because 0.7.0 has released them.
+/** @internal */
+export { describeFields, type FieldChange, fieldChanges, fieldName } from './object/field-changes.ts';
+/** @internal */
+export { contentChanges, heldPods, rollsPods, statusChanges } from './object/object-changes.ts';
+/** @internal */
+export { observeWrites } from './controller/report/observe-writes.ts';
+/** @internal */
+export { describeAction, describeLoop, titleOf as reportedTitle } from './controller/report/reconcile-report.ts';
+/** @internal */
+export { devChannelName, type ReportWithValues } from './controller/report/reconcile-reporter.ts';

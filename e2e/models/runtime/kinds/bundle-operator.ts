@@ -1,5 +1,5 @@
 /** One operator in two forms: with its kinds declared by name, and with `kindsIn`. */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import {
   type AnyKind,
   type HandlerContext,

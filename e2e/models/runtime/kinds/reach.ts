@@ -2,7 +2,7 @@
  * The invariant `declared-reach`: under `kindsIn`, the operator's declarations alone decide where a manifest is written. A user, who may only
  * write the Bundle, puts the marks of k8sop and of Kubernetes into its manifests.
  */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { type AnyKind, kindsIn, type KubeObject, Operator, type UntypedObject } from '@k8sop/operator';
 import { type Logger, seededRandom } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';

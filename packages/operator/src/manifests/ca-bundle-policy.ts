@@ -3,7 +3,7 @@
  * webhook configuration can make the API server send it every object of the cluster. Needs Kubernetes 1.30.
  */
 import type { KubeObject } from '@k8sop/builders';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { BundleTarget } from '../certificates/ca-bundle.ts';
 
 /** CEL: the maps `next` and `old` are equal but for the keys in `except`. */

@@ -1,7 +1,7 @@
 /** The RBAC permissions of controllers, derived from their operators' calls, with least privilege. */
 import { ClusterRole, Namespace, PolicyRule, Role } from '@k8sop/builders';
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { AnyKind } from '@k8sop/runtime';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 import { reconciles } from '../webhooks/webhook-needs.ts';

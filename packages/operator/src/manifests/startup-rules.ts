@@ -1,5 +1,5 @@
 /** Rejects the admission rules that could keep the operator from starting, and so block their kind permanently. */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { RuntimeError } from '@k8sop/runtime';
 import { type RuleWebhook, ruleWebhooks } from '../webhooks/admission/rule-configuration.ts';
 import type { WebhookSpec } from '../webhooks/webhook-needs.ts';

@@ -14,7 +14,7 @@ import {
   Service,
   type ServiceAccount,
 } from '@k8sop/builders';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { RuntimeError } from '@k8sop/runtime';
 import { ruleWebhooks } from '../webhooks/admission/rule-configuration.ts';
 import {

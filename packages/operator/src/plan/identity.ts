@@ -1,5 +1,5 @@
 /** Names of kinds and objects that are the same in every API version. */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeObject } from '@k8sop/runtime';
 
 interface Typed {

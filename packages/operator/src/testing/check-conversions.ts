@@ -6,7 +6,8 @@ import {
   valueProblem,
   type VersionContent,
 } from '@k8sop/builders/crd';
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { type AnyKind, RuntimeError, seededRandom } from '@k8sop/runtime';
 import { conversionFailureOf } from '../webhooks/conversion-annotations.ts';
 import { Converter, type Version, type VersionedObject } from '../webhooks/conversion/converter.ts';

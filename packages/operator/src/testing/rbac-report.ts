@@ -1,7 +1,7 @@
 /** Compares what an operator did in a test with what its manifests grant, in calls that its author can add or remove. */
 import type { TracedRequest } from '@k8sop/apiserver';
 import * as builtIn from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { type AnyKind, includesGroup } from '@k8sop/runtime';
 import { type Permission, permissionsOf } from '../manifests/rbac.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';

@@ -1,7 +1,7 @@
 /** The objects of a test's cluster, as the user of the operator sees them. */
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import {
   type AnyKind,
   type Duration,

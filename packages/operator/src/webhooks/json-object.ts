@@ -1,5 +1,5 @@
 /** JSON objects whose keys come from users: a key such as `__proto__` or `constructor` is data like any other. */
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import { attempt } from './attempt.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;

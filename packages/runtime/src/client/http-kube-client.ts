@@ -3,7 +3,7 @@
  * and retries, `watch-opener.ts` opens watches, and `connection-pool.ts` owns the sockets.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { type Clock, systemClock } from '../clock.ts';
 import { type Logger, silentLogger } from '../logger.ts';
 import { type Metrics, noMetrics } from '../metrics.ts';

@@ -1,5 +1,5 @@
 /** Older API servers reject an apply with less detail. Callers get the response of a current version. */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { ResourceKind } from '../object/resource-kind.ts';
 import { isServerStatus, type StatusCause, StatusError } from './status-error.ts';
 

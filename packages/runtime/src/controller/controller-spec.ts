@@ -1,6 +1,6 @@
 /** The configuration of one controller: the facade's options, resolved to numbers and defaults. */
 
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { Change } from '../cache/informer.ts';
 import type { InformerSpec } from '../cache/informer-registry.ts';
 import { fitName } from '../object/truncate.ts';

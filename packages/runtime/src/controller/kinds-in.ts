@@ -1,5 +1,5 @@
 /** Sets of kinds that are declared by their API groups, because the kinds themselves are known only at run time. */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { RuntimeError } from '../errors.ts';
 
 /** All kinds of some API groups; the result of `kindsIn`. */

@@ -2,7 +2,7 @@
  * Ownership markers: an owner reference, which garbage collection acts on, or a label where a reference is not allowed.
  */
 import { hash } from 'node:crypto';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeObject, OwnerReference } from './kube-object.ts';
 import { keyTextOf } from './object-key.ts';
 

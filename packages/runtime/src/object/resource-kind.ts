@@ -2,7 +2,7 @@
  * The token by which a kind is named in code: builder classes, `customResource` results and rows of
  * the kind table all satisfy it structurally.
  */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeObject } from './kube-object.ts';
 
 export interface ResourceKind<T = KubeObject> {

@@ -9,7 +9,8 @@
  */
 import { sameQuantity } from '@k8sop/builders/quantity';
 import { fieldType } from '@k8sop/builders/schema';
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { kindId } from '../object/resource-kind.ts';
 import {

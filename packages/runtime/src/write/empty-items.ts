@@ -2,7 +2,7 @@
  * An item of a keyed list may be `{}` when all its keys have schema defaults. The API server drops such an item when its manager applies
  * it over an earlier version, and still responds with success. So the keys are written out, as a dry run names them in `managedFields`.
  */
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import type { ApplyOptions, KubeClient } from '../client/kube-client.ts';
 import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';

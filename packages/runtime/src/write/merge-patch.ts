@@ -1,5 +1,6 @@
 /** JSON merge patches (RFC 7386): the fields that a patch writes, and whether an object has their values. Pure. */
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { valueAt } from '../object/json-pointer.ts';
 import type { JsonObject, JsonValue, KubeObject } from '../object/kube-object.ts';
 

@@ -3,7 +3,8 @@
  * fields of other managers stay. Pure. `repairs/content-patch.ts` writes it where server-side apply cannot. The test beside this file is
  * a table of examples.
  */
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonPatchOperation } from '../client/kube-client.ts';
 import { pointerTo, valueAt } from '../object/json-pointer.ts';
 import {

@@ -3,7 +3,8 @@
  * another one. An unlocked request may be a no-op that returns the version of another writer, whose change must not be lost. So it has to
  * explain everything that differs from the object that we knew.
  */
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonPatchOperation } from '../client/kube-client.ts';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import {

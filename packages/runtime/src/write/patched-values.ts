@@ -3,7 +3,7 @@
  * patch is a no-op although the server stores the value in another form, and whether another writer has undone the last one.
  */
 import { hash } from 'node:crypto';
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import { BoundedMap } from '../bounded-map.ts';
 import { asJson, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { valueAt } from '../object/json-pointer.ts';

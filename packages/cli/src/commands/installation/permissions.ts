@@ -2,7 +2,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import type { V1SelfSubjectAccessReview } from '@k8sop/builders/k8s/authorization.k8s.io/v1';
 import { type Kind, Pod, ReplicaSet } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { isStatusError } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { type Cluster, resourceOf } from './cluster.ts';

@@ -15,7 +15,8 @@ import {
   ValidatingAdmissionPolicy,
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
-import { groupOf, matchesSelector, sameJson } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
+import { matchesSelector, sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject, ResourceKind } from '@k8sop/runtime';
 import { groupKind, resourceName } from '../identity.ts';
 import type { Snapshot } from '../input/snapshot.ts';

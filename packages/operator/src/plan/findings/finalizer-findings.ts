@@ -1,7 +1,7 @@
 /** Finalizers that the installed release has set and the new release will not remove, so that the deletion of their objects hangs. */
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { kindOf } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { type ControllerSpec, defaultFinalizer, type KubeObject, parseLabelSelector } from '@k8sop/runtime';
 import { finalizersAnnotation, namespaceSelectorsAnnotation } from '../../manifests/scope-annotations.ts';
 import { reconciles } from '../../webhooks/webhook-needs.ts';

@@ -2,7 +2,8 @@
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { kindOf } from '@k8sop/builders/kinds';
-import { groupOf, sameJson } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { AnyKind, ControllerSpec, KubeObject } from '@k8sop/runtime';
 import { reconciles } from '../../webhooks/webhook-needs.ts';
 import { resourceName } from '../identity.ts';

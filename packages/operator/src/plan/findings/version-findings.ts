@@ -1,6 +1,6 @@
 /** What still refers to a version that the new CRD removes or no longer serves. */
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeObject } from '@k8sop/runtime';
 import { remainderAnnotation } from '../../webhooks/conversion-annotations.ts';
 import { parseJson } from '../../webhooks/json-object.ts';

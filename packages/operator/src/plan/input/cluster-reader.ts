@@ -2,7 +2,7 @@
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import * as builtIn from '@k8sop/builders/kinds';
 import { CustomResourceDefinition, Deployment, kindOf, Namespace, Role, StatefulSet } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import {
   isStatusError,
   type HttpKubeClient,

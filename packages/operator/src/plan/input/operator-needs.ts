@@ -1,7 +1,7 @@
 /** The kinds and namespaces that `k8sop plan` must copy for an operator, as plain data that can cross a process boundary. */
 import type { Manifests } from '@k8sop/builders';
 import { kindOf, Namespace } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import {
   type AnyKind,
   includesGroup,

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { type ApiServer, readBuiltin, startApiServer } from '@k8sop/apiserver';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import {
   type Clock,
   type ClusterAuth,

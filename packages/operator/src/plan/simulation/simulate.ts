@@ -3,7 +3,7 @@
  * reports what changed. It performs no I/O except on loopback.
  */
 import { kindOf } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import {
   currentReconcile,
   type KubeObject,

@@ -2,7 +2,7 @@
  * Under a wildcard in its RBAC rules, an operator can reach objects that the plan has not copied. They would seem to be absent, so each
  * reconcile that touches one is unknown.
  */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import {
   type AnyKind,
   currentReconcile,

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StoredChange } from '@k8sop/apiserver';
 import type { V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
 import { kindOf } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeObject } from '@k8sop/runtime';
 import { type Leaf, toTree, type Tree } from './comparable-tree.ts';
 import { afterChange, type Lifecycle, lifecycleIdOf } from './lifecycles.ts';

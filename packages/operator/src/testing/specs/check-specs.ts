@@ -1,7 +1,7 @@
 /** Changes each field of a spec, and compares the changed object with a new one that has the same spec. */
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { CustomResourceDefinition } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import {
   type AnyKind,
   isRuntimeError,

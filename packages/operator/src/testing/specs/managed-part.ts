@@ -1,5 +1,5 @@
 /** Reduces an object to the fields that a client has set. The API server's defaults have no field manager. Pure. */
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import type { KubeObject } from '@k8sop/runtime';
 
 /** A node of `managedFields[].fieldsV1`. */

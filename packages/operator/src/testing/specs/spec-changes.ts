@@ -1,7 +1,7 @@
 /** The changes that `checkSpecs` makes to a valid spec: each changes, adds or removes one field. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { defaultValue, pruneValue, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import { seededRandom } from '@k8sop/runtime';
 import { sampleValue } from '../../webhooks/conversion/sample-values.ts';
 import { isEmbedded, typicalObjects } from './embedded-types.ts';

@@ -1,6 +1,6 @@
 /** Decodes an AdmissionReview and encodes its response. Not here: the decision. */
 import type { JsonPatchOperation } from '@k8sop/builders';
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import type { VersionedObject } from '../conversion/converter.ts';
 import { parseExact } from '../exact-json.ts';
 import { memberOf } from '../json-object.ts';

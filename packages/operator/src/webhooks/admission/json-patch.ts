@@ -5,7 +5,8 @@
  * represent, such as an integer above 2^53, therefore stays as the API server has it.
  */
 import type { JsonPatchOperation } from '@k8sop/builders';
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
 import { memberOf } from '../json-object.ts';
 

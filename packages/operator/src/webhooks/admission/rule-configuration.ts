@@ -1,5 +1,6 @@
 /** The webhooks of a controller's rules: their names, their paths, and the requests that the API server sends to them. */
-import { groupOf, parseLabelRequirements } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
+import { parseLabelRequirements } from '@k8sop/builders/syntax';
 import type { ResourceKind } from '@k8sop/runtime';
 import type { AdmissionRequest } from './admission-handlers.ts';
 import { type AdmissionRule, admissionRule, hasNamespace } from './admission-rule.ts';

@@ -3,7 +3,8 @@
  * one request may reach a pod of either release. So a call on a path that this release lacks is for every rule that selects the request.
  */
 import { dirname } from 'node:path/posix';
-import { groupOf, sameJson } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { type KubeObject, parseLabelSelector, RuntimeError } from '@k8sop/runtime';
 import { messageOf } from '../../message-of.ts';
 import { defaultingPath, rulePath, validationPath } from '../webhook-paths.ts';

@@ -4,7 +4,8 @@
  */
 import { hash } from 'node:crypto';
 import { sameQuantity } from '@k8sop/builders/quantity';
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
 import { type JsonObject, memberOf, objectFrom } from '../json-object.ts';
 import { type Shape, shapeOfType, unknownShape } from './shape.ts';

@@ -1,5 +1,5 @@
 /** Responds to a ConversionReview. */
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import { RuntimeError } from '@k8sop/runtime';
 import type { ReviewOutcomes } from '../review-outcomes.ts';
 import { conversionPath } from '../webhook-paths.ts';

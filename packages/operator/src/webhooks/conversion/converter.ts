@@ -12,7 +12,8 @@ import {
   valueProblem,
   type VersionContent,
 } from '@k8sop/builders/crd';
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { messageOf } from '../../message-of.ts';
 import type { DefinedKind } from '../defined-kind.ts';

@@ -5,7 +5,8 @@
  * derived from a placeholder, and is left out: what was absent stays absent.
  */
 import type { StructuralSchema } from '@k8sop/builders/crd';
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { messageOf } from '../../message-of.ts';
 import { memberOf, objectFrom } from '../json-object.ts';
 import { placeholder } from './placeholders.ts';

@@ -4,7 +4,8 @@
  */
 import { hash } from 'node:crypto';
 import type { StructuralSchema } from '@k8sop/builders/crd';
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { stringify } from 'safe-stable-stringify';
 import { copyOf, memberOf, objectFrom } from '../json-object.ts';
 

@@ -17,7 +17,8 @@ import {
   valueProblem,
   type VersionContent,
 } from '@k8sop/builders/crd';
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import { attempt } from '../attempt.ts';
 import { remainderAnnotation } from '../conversion-annotations.ts';
 import { type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';

@@ -7,7 +7,7 @@
  * replica is the leader then: it has to be in the cache of an owned kind, or in an owned group.
  */
 
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { Informer } from '../../cache/informer.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';

@@ -2,7 +2,7 @@
  * Whether the operator may delete the children that garbage collection does not cover. Without that permission their
  * owner stays Terminating forever, which would only show on deletion. Every user may create a SelfSubjectAccessReview.
  */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeClient } from '../../client/kube-client.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';

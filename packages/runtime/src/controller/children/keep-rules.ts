@@ -9,7 +9,7 @@
  *
  * A kept child whose owner is gone counts as released.
  */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject, OwnerReference } from '../../object/kube-object.ts';

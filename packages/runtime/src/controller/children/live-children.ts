@@ -3,7 +3,7 @@
  * ownership rules decide which of them are children. A failed list proves nothing, unless the resource itself is gone.
  */
 import { CustomResourceDefinition } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { listLive } from '../../client/live-list.ts';
 import { isStatusError } from '../../client/status-error.ts';

@@ -2,7 +2,7 @@
  * The children of one object during one reconcile: `ctx.apply`, `ctx.prune`, and what follows the handler. Kinds that are declared by name
  * and the groups of `kindsIn` take the same path. docs/adr/0019-children-of-any-kind.md follows one owner along it.
  */
-import { groupOf, isObject } from '@k8sop/builders/syntax';
+import { groupOf, isObject } from '@k8sop/builders/internal';
 import { assertAwaited } from '../../object/assert-awaited.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { JsonObject, KubeObject } from '../../object/kube-object.ts';

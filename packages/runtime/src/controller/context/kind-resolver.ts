@@ -3,7 +3,7 @@
  * other API is asked, so a broken aggregated API affects only its own kinds.
  */
 import { kindOf } from '@k8sop/builders/kinds';
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';

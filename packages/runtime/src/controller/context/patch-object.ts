@@ -4,7 +4,8 @@
  * Guarantees: the patch never changes a successor of the same name. A patch that replaces a list is sent only while its lists are as
  * they were read.
  */
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { isObjectMissing, isServerStatus, isStatusError } from '../../client/status-error.ts';

@@ -2,7 +2,7 @@
  * Hints, logged as `remedy`, on how the author or the installer of an operator can fix an error. A hint is given only where the error proves
  * it. Pure.
  */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import { isDenied, isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ControllerSpec } from '../controller-spec.ts';

@@ -2,7 +2,7 @@
  * A stand-in for an object whose conversion failed. It has no spec, so no handler is called for it, and the API server accepts writes
  * only in the version from which the conversion started.
  */
-import { groupOf } from '@k8sop/builders/syntax';
+import { groupOf } from '@k8sop/builders/internal';
 import type { KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';

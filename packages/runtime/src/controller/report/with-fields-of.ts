@@ -1,4 +1,4 @@
-import { isObject } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
 import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 import type { FieldPath } from '../../write/own-change.ts';

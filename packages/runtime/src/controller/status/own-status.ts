@@ -1,5 +1,6 @@
 /** The part of a stored status that a field manager has set, as `managedFields` records it, without the server's defaults. Pure. */
-import { isObject, sameJson } from '@k8sop/builders/syntax';
+import { isObject } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/syntax';
 import {
   asJson,
   type JsonArray,
