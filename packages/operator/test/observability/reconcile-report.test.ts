@@ -111,6 +111,24 @@ describe('the log', { timeout: 60_000 }, () => {
     expect(line?.['changes']).toEqual([...Array(10).fill(expect.stringMatching(/: created$/)), 'and 50 more']);
     expect(reports[0]?.changes).toHaveLength(60);
   });
+
+  it('lists deletions and restarts first, so that other changes do not hide them', async () => {
+    const operator = webApps(async (ctx) => {
+      const { image } = ctx.resource.spec;
+      for (let index = 0; index < 8; index++) await ctx.apply(new ConfigMap(`${image.replace(':', '-')}-${index}`));
+      await ctx.apply(new Deployment('shop').container(new Container('app').image(image)));
+      await ctx.prune(ConfigMap);
+    });
+    await using t = await observed(operator.owns(ConfigMap).owns(Deployment));
+    await t.linesAfter(t.apply(shop('shop:1')));
+    const [line] = await t.linesAfter(t.apply(shop('shop:2')));
+    expect(line?.['changes']).toEqual([
+      ...Array(8).fill(expect.stringMatching(/^ConfigMap shop-1-\d: deleted$/)),
+      expect.stringMatching(/^Deployment shop: .+\(restarts pods\)$/),
+      'ConfigMap shop-2-0: created',
+      'and 7 more',
+    ]);
+  });
 });
 
 describe('a read that found nothing', { timeout: 60_000 }, () => {

@@ -72,6 +72,15 @@ export interface ReconcileReport {
 }
 
 const maxLoggedChanges = 10;
+/** Destructive changes come first in a log line, so that its limit hides them last. */
+const logRanks: Readonly<Record<ReportedAction, number>> = {
+  deletes: 0,
+  restarts: 1,
+  creates: 2,
+  changes: 2,
+  status: 3,
+  unknown: 3,
+};
 const maxPhraseBytes = 400;
 
 /** Whether the reconcile is known to have changed more than its object's status. */
@@ -88,8 +97,8 @@ export function logFieldsOf(report: ReconcileReport): LogFields {
   const { key, reconcileId, causes, outcome, failedIn, durationMs, changes } = report;
   const fields = { key, reconcileId, triggers: causes, outcome, ...(failedIn && { failedIn }), durationMs };
   if (changes.length === 0) return fields;
-  const knownFirst = changes.toSorted((a, b) => Number(isKnownChange(b)) - Number(isKnownChange(a)));
-  const logged = knownFirst.slice(0, maxLoggedChanges).map(({ summary }) => summary);
+  const ranked = changes.toSorted((a, b) => logRanks[a.action] - logRanks[b.action]);
+  const logged = ranked.slice(0, maxLoggedChanges).map(({ summary }) => summary);
   const more = changes.length - logged.length;
   return { ...fields, changes: more === 0 ? logged : [...logged, `and ${more} more`] };
 }
