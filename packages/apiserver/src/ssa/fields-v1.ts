@@ -5,7 +5,7 @@
  * Decoding caches its result per JSON object, so entries that are unchanged between writes are decoded once.
  */
 import type { JsonValue } from '../schema/schema-node.ts';
-import type { JsonObject } from '../store/kube-object.ts';
+import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import { emptySet, type FieldSet, fieldNode, leafSet } from './field-set.ts';
 import { comparePathElements, parsePathElement, type PathElement } from './path-element.ts';
 
@@ -13,7 +13,7 @@ const decoded = new WeakMap<object, FieldSet>();
 
 /** The set a FieldsV1 object stands for, or `undefined` when the object is not FieldsV1. */
 export function decodeFieldsV1(json: JsonValue | undefined): FieldSet | undefined {
-  if (typeof json !== 'object' || json === null || Array.isArray(json)) {
+  if (!isJsonObject(json)) {
     return undefined;
   }
   const known = decoded.get(json);
@@ -37,7 +37,7 @@ function decodeNode(json: JsonObject, isRoot: boolean): FieldSet | undefined {
     }
     const value = json[key];
     const element = parsePathElement(key);
-    if (element === undefined || typeof value !== 'object' || value === null || Array.isArray(value)) {
+    if (element === undefined || !isJsonObject(value)) {
       return undefined;
     }
     const child = decodeNode(value, false);

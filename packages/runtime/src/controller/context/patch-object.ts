@@ -125,7 +125,7 @@ function assertArguments(object: KubeObject, patch: unknown): void {
     const fix = 'pass ctx.resource, or a result of ctx.get, ctx.list or ctx.apply';
     throw new RuntimeError('OPTION_INVALID', `ctx.patch(): the object has no uid or resourceVersion; ${fix}`);
   }
-  if (typeof patch === 'object' && patch !== null && !Array.isArray(patch)) return;
+  if (isObject(patch)) return;
   const shown = Array.isArray(patch) ? 'a list' : patch === null ? 'null' : typeof patch;
   const fix = "pass the fields to merge, such as { metadata: { labels: { tier: 'web' } } }";
   throw new RuntimeError('OPTION_INVALID', `ctx.patch(): the patch is ${shown}; ${fix}`);

@@ -4,6 +4,7 @@
  * because an apply removes only fields that its manager owns, and nobody owns a default. So they become ours first, and
  * the next apply, which omits them, removes them.
  */
+import { isObject } from '@k8sop/builders/internal';
 import { isServerStatus, isStatusError } from '../../client/status-error.ts';
 import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonValue, type KubeObject, type ManagedFieldsEntry } from '../../object/kube-object.ts';
@@ -81,6 +82,6 @@ function isOwned(fields: FieldSet | undefined, path: readonly string[]): boolean
 /** The field set of a value at `path`. */
 function fieldsAt([name, ...rest]: readonly string[], value: JsonValue | undefined): FieldSet {
   if (name !== undefined) return { [`f:${name}`]: fieldsAt(rest, value) };
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return {};
+  if (!isObject(value)) return {};
   return Object.fromEntries(Object.entries(value).map(([key, held]) => [`f:${key}`, fieldsAt([], held)]));
 }
