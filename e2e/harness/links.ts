@@ -25,7 +25,9 @@ export class Links implements AsyncDisposable {
 
   /** Where the link between the two begins. */
   port(from: number, to: number): number {
-    return this.#links.find((link) => link.from === from && link.to === to)?.proxy.port ?? 0;
+    const link = this.#links.find((one) => one.from === from && one.to === to);
+    if (link === undefined) throw new Error(`there is no link from ${from} to ${to}`);
+    return link.proxy.port;
   }
 
   /** Nothing passes from or to this replica any more. */

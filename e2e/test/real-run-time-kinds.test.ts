@@ -35,7 +35,7 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
   let api: ApiClient;
   let plane: ControlPlane;
   let kubeconfig: string;
-  /** What the API server has sent to the operator. */
+  /** Sits between the operator and the API server, and counts the bytes. */
   let relay: TcpProxy;
 
   const pathOf = (kind: AnyKind, name: string, namespace = 'default') => `${collectionPath(kind, namespace)}/${name}`;
