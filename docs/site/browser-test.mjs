@@ -1,6 +1,7 @@
 /**
  * Opens the built site in Chromium at a width of 1280 px. No code block of the guide may be cut off, and each picture must load, follow the
- * site's switch between light and dark, and keep its labels apart and inside their boxes. It writes screenshots into `results/site`.
+ * site's switch between light and dark, and keep its labels apart and inside their boxes. The front page must show its command and
+ * its code on the first screen, also of a phone. It writes screenshots into `results/site`.
  */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
@@ -23,7 +24,8 @@ const manual = globSync('docs/{guide,concepts,how-to,reference}/*.md', { cwd: ro
 const guide = ['index.md', ...manual.filter((file) => file.startsWith('docs/guide/'))];
 const server = await preview({ root: site, logLevel: 'error', preview: { host: '127.0.0.1', port: 0 } });
 const [origin] = server.resolvedUrls.local;
-const browser = await chromium.launch({ executablePath, args: ['--disable-quic'] });
+const args = ['--disable-gpu', '--disable-quic', '--disable-sync'];
+const browser = await chromium.launch({ executablePath, args });
 let blocks = 0;
 try {
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
@@ -40,6 +42,8 @@ try {
     await checkLabels(page, picture);
     await checkThemes(page, picture);
   }
+  await checkFirstScreen(page, 'wide', { width: 1280, height: 800 });
+  await checkFirstScreen(page, 'narrow', { width: 390, height: 844 });
 } finally {
   await browser.close();
   await server.close();
@@ -75,6 +79,16 @@ async function photograph(page, file) {
   await open(page, file);
   const path = join(root, 'results/site', basename(file).replace('.md', '.png'));
   await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1800 } });
+}
+
+async function checkFirstScreen(page, name, size) {
+  await page.setViewportSize(size);
+  await open(page, 'index.md');
+  await page.screenshot({ path: join(root, `results/site/front-${name}.png`) });
+  for (const line of ['.language-sh .line', '.language-ts .line >> nth=9']) {
+    const { y, height } = await page.locator(line).boundingBox();
+    if (y + height > size.height) problems.push(`index.md: ${line} is below the first ${name} screen`);
+  }
 }
 
 async function checkLabels(page, picture) {

@@ -36,13 +36,18 @@ const [pages, dist] = [join(site, 'pages'), join(site, 'dist')];
 const operatorPage = { file: 'docs/reference/operator.md', page: 'api/k8sop/classes/Operator.md' };
 const { values } = parseArgs({ options: { serve: { type: 'boolean' } } });
 
+progress("installing the site's tools");
 runQuietly(site, 'pnpm', 'install', '--frozen-lockfile');
 rmSync(pages, { recursive: true, force: true });
+progress('writing the API reference');
 writeApiReference();
+progress('writing the manual');
 writeManual();
 writeFrontPage();
 write('sidebar.json', JSON.stringify({ '/api/': apiSidebar(), '/': manualSidebar() }));
+progress(`building ${globSync('**/*.md', { cwd: pages }).length} pages, which takes longest`);
 runQuietly(site, 'node_modules/.bin/vitepress', 'build');
+progress('checking the links');
 const problems = deadLinks();
 for (const problem of problems) console.error(problem);
 console.log(
@@ -51,7 +56,14 @@ console.log(
 if (problems.length > 0) process.exitCode = 1;
 else if (values.serve)
   spawnSync('node_modules/.bin/vite', ['preview', '--host', '127.0.0.1'], { cwd: site, stdio: 'inherit' });
-else process.exitCode = spawnSync(process.execPath, ['browser-test.mjs'], { cwd: site, stdio: 'inherit' }).status ?? 1;
+else {
+  progress('testing the site in a browser');
+  process.exitCode = spawnSync(process.execPath, ['browser-test.mjs'], { cwd: site, stdio: 'inherit' }).status ?? 1;
+}
+
+function progress(step: string): void {
+  console.log(`docs: ${step} (at ${Math.round(process.uptime())} s)`);
+}
 
 /** The README and everything that it leads to, with a page for each linked source file and folder. */
 function writeManual(): void {
@@ -71,25 +83,23 @@ function withSiteLinks(file: string, markdown: string, onLink?: (target: string)
   });
 }
 
-/** The README's first sentence and three links, its list "What you get" as tiles, and then the rest of its first screen. */
+/** The README's first sentence and first command beside its example, and then its list "What you get". `layout.css` arranges the parts. */
 function writeFrontPage(): void {
-  const [screen = '', ...sections] = withSiteLinks('README.md', markdownOf('README.md')).split(/^## /m);
-  const list = sections.find((text) => text.startsWith('What you get')) ?? '';
-  const features = [...list.matchAll(/^- \[(.+?)\]\((.+?)\.md\) (.+)/gm)].map(([, title, link, rest]) => ({
-    title,
-    link,
-    details: `${title} ${rest}`,
-  }));
-  if (features.length === 0)
-    throw new Error('README.md: the section "What you get" must list the features, each with a link first');
-  const [, sentence = '', ...rest] = screen.split('\n\n');
-  const actions = [
-    { text: 'Start', link: '/docs/guide/first-operator', theme: 'brand' },
-    { text: 'Guide', link: '/docs/', theme: 'alt' },
-    { text: 'Reference', link: '/api/k8sop/classes/Operator', theme: 'alt' },
-  ];
-  const hero = { name: 'k8sop', tagline: sentence.replaceAll('`', ''), actions };
-  write('index.md', `---\n${JSON.stringify({ layout: 'home', hero, features })}\n---\n\n${rest.join('\n\n')}`);
+  const readme = withSiteLinks('README.md', markdownOf('README.md'));
+  const [, title, example, invitation, command] =
+    /^(.+?)\n(```ts.+?)\n(Try it .+?)```sh\n(.+?) *[#\n]/s.exec(readme) ?? [];
+  const features = /^## What you get\n(.+?)^## /ms.exec(readme)?.[1];
+  if (command === undefined || features === undefined)
+    throw new Error('README.md: the front page needs an example, then "Try it" with a command, and "What you get"');
+  const links = `[Start](/docs/guide/first-operator.md) [Guide](/docs/index.md) [Reference](/${operatorPage.page})`;
+  const start = `${title}\n${invitation}\`\`\`sh\n${command}\n\`\`\`\n\n${links}`;
+  const parts = Object.entries({ start, example, features }).map(
+    ([name, text]) => `<div class="${name}">\n\n${text}\n\n</div>`,
+  );
+  write(
+    'index.md',
+    `---\nlayout: home\ntitleTemplate: false\n---\n\n<div class="front">\n${parts.join('\n')}\n</div>\n`,
+  );
 }
 
 /** Adds each method's docstring and signature to the group whose line `Methods:` names it. */
@@ -163,7 +173,7 @@ function manualSidebar(): object[] {
       items.push({ text: text.replaceAll('`', ''), link: path });
       return '';
     });
-    return { text: head, collapsed: false, items };
+    return { text: head, collapsed: true, items };
   });
   const contributing = ['ARCHITECTURE.md', 'CONTRIBUTING.md'].map((file) => ({
     text: titleOf(file),
@@ -172,7 +182,7 @@ function manualSidebar(): object[] {
   return [
     { text: 'Overview', link: '/overview' },
     ...sections,
-    { text: 'Project', collapsed: false, items: [...contributing, { text: 'Decisions', link: '/docs/adr/' }] },
+    { text: 'Project', collapsed: true, items: [...contributing, { text: 'Decisions', link: '/docs/adr/' }] },
   ];
 }
 
