@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Trigger } from '../../queue/trigger.ts';
+import { seededRandom } from '../../random.ts';
 import {
   childLoopOf,
   nextChildStreaks,
@@ -29,6 +30,7 @@ const values = {
   'a string': (step: number) => `step-${step}`,
   'a resourceVersion': (step: number) => `${4_000_000_000 + step}`,
   'a number': (step: number) => startMs + step,
+  'a count': (step: number) => step,
 };
 
 interface Series {
@@ -39,12 +41,19 @@ interface Series {
   /** How long after the change that reconcile begins. */
   readonly pauseAfterMs?: number;
   readonly everyMs?: number;
+  /** A second field of the same object, which changes along with the first. */
+  readonly along?: keyof typeof values;
 }
 
 function reconcilesOf(path: string, count: number, series: Series): readonly Reconcile[] {
-  const { value, triggers = [child], pauses = false, pauseAfterMs = 0, everyMs = 100 } = series;
+  const { value, along, triggers = [child], pauses = false, pauseAfterMs = 0, everyMs = 100 } = series;
   return Array.from({ length: count }, (_, step) => {
-    const fields = [{ path, before: values[value](step), after: values[value](step + 1) }];
+    const change = (path: string, of: Series['value']) => ({
+      path,
+      before: values[of](step),
+      after: values[of](step + 1),
+    });
+    const fields = [change(path, value), ...(along ? [change(`${path}Step`, along)] : [])];
     const at = (nowMs: number) => ({
       key: 'default/shop',
       triggers,
@@ -89,8 +98,32 @@ describe('ten changes of a field of a child', () => {
     { value: 'an ISO time', triggers: [child, sibling] },
     { value: 'an ISO time', triggers: [child, timer] },
     { value: 'an ISO time', everyMs: 300_000 },
+    { value: 'an ISO time', pauses: true, along: 'a count' },
+    { value: 'an ISO time', triggers: [route, child] },
   ])('are no loop for %j', (series) => {
     expect(loopOf(series)).toBeUndefined();
+  });
+
+  const random = seededRandom(1);
+  const pick = <T>(items: readonly T[]) => items[Math.floor(random.next() * items.length)] as T;
+  const draw = () => ({
+    value: pick(Object.keys(values) as Series['value'][]),
+    triggers: pick([[child], [pod, child]]),
+    pauses: pick([false, true]),
+    pauseAfterMs: pick([0, 500, 1_000]),
+    everyMs: pick([1_500, 3_000, 60_000]),
+  });
+  const drawn = Array.from({ length: 300 }, draw);
+
+  it('are no loop for any value while a watched object other than a pod triggers them too (seed 1)', () => {
+    expect(drawn.filter((series) => loopOf({ ...series, triggers: [route, ...series.triggers] }))).toEqual([]);
+  });
+
+  it('are no loop for any value but an order that records steps with pauses between them (seed 1)', () => {
+    const steps = drawn
+      .filter(({ value }) => value !== 'an order')
+      .map((series): Series => ({ ...series, pauses: true, along: pick(['a count', 'a string'] as const) }));
+    expect(steps.filter(loopOf)).toEqual([]);
   });
 });
 
@@ -109,6 +142,7 @@ describe('changes of a field of a status', () => {
     { value: 'a string' },
     { value: 'an ISO time', triggers: [timer] },
     { value: 'an ISO time', everyMs: 700 },
+    { value: 'an ISO time', along: 'a count' },
   ])('are no loop for %j', (series) => {
     expect(loopOf(300, series)).toBeUndefined();
   });

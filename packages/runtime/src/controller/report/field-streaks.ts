@@ -39,6 +39,8 @@ export interface Reconcile {
 
 interface ChangedField extends FieldChange {
   readonly subject: string;
+  /** Only times have changed in the object. A time that changes along with something else records that change. */
+  readonly isStamp: boolean;
 }
 
 /**
@@ -50,18 +52,16 @@ export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcil
   const counted = countedChildren(reconcile);
   if (streaks.length === 0 && counted.length === 0) return streaks;
   const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
-  const changed = changedFields(reconcile, (field) => !isNumber(field));
+  const changed = changedFields(reconcile).filter((field) => !isNumber(field));
   // An apply that races with the child's own controller has an unknown effect.
   const unknown = written.filter(({ action }) => action === 'unknown').map((object) => titleOf(object, key));
   const lasts = (streak: Streak): boolean =>
     reconcile.startedMs < streak.mayPauseUntilMs ||
     unknown.includes(streak.subject) ||
     changed.some((field) => isSameField(field, streak));
-  // A hash of watched objects changes with each of them, and looks like a random value.
-  const mayMirror = reconcile.triggers.some((trigger) => !counted.includes(titleOf(trigger, key)));
+  const further = reconcile.triggers.filter((trigger) => !counted.includes(titleOf(trigger, key)));
   const grown = changed
-    .filter(({ subject }) => counted.includes(subject))
-    .filter((field) => !mayMirror || changesTime(field, wallMs) || changesOnlyOrder(field))
+    .filter((field) => counted.includes(field.subject) && !mayMirror(field, further))
     .map((field) => ({
       ...grow(live, field),
       expiresAtMs: nowMs + childExpiryMs,
@@ -72,16 +72,16 @@ export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcil
 
 /** The streaks of times in a status after a reconcile. Each lasts for one minute from its first change. */
 export function nextStatusStreaks(streaks: readonly Streak[], reconcile: Reconcile): readonly Streak[] {
-  const { triggers, nowMs, wallMs } = reconcile;
+  const { triggers, nowMs } = reconcile;
   if (triggers.some(isTimer)) return streaks;
   const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
-  const grown = changedFields(reconcile, (field) => field.path.startsWith('status.') && changesTime(field, wallMs)).map(
-    (field) => ({
+  const grown = changedFields(reconcile)
+    .filter(({ path, isStamp }) => isStamp && path.startsWith('status.'))
+    .map((field) => ({
       expiresAtMs: nowMs + statusWindowMs,
       ...grow(live, field),
       mayPauseUntilMs: Number.POSITIVE_INFINITY,
-    }),
-  );
+    }));
   return longestFirst(grown, live);
 }
 
@@ -107,13 +107,20 @@ function countedChildren({ key, triggers, written }: Reconcile): readonly string
   return triggers.filter((trigger) => isOfOtherObject(trigger) && isWritten(trigger)).map((one) => titleOf(one, key));
 }
 
-function changedFields(
-  { key, written }: Reconcile,
-  isWanted: (field: FieldChange) => boolean,
-): readonly ChangedField[] {
-  return written.flatMap((object) =>
-    object.fields.filter(isWanted).map((field) => ({ ...field, subject: titleOf(object, key) })),
-  );
+/**
+ * Whether the value may come from a trigger other than the child. A hash of watched objects looks like a random value, and a time that is
+ * copied from them like the clock. Only pods are known to change because a child has changed.
+ */
+function mayMirror(field: ChangedField, further: readonly Trigger[]): boolean {
+  if (further.length === 0) return false;
+  return further.some(({ kind }) => kind !== 'Pod') || !(field.isStamp || changesOnlyOrder(field));
+}
+
+function changedFields({ key, written, wallMs }: Reconcile): readonly ChangedField[] {
+  return written.flatMap((object) => {
+    const isStamp = object.fields.every((field) => changesTime(field, wallMs));
+    return object.fields.map((field) => ({ ...field, subject: titleOf(object, key), isStamp }));
+  });
 }
 
 /** The streak of `field`, one longer. It holds no value. */
@@ -147,10 +154,10 @@ function isNumber({ before, after }: FieldChange): boolean {
  * For how long a field in a loop can stay the same. An unstable order can repeat at any time, and the current time in whole seconds only
  * within its second. A time that stays longer records an event, such as the last step of an upgrade.
  */
-function pauseMsOf(field: FieldChange, wallMs: number): number {
+function pauseMsOf(field: ChangedField, wallMs: number): number {
   if (changesOnlyOrder(field)) return Number.POSITIVE_INFINITY;
   const hasFraction = /\.\d*[1-9]|\b\d{10}(?!000)\d{3}\b/.test(timesIn(field.after, wallMs));
-  return changesTime(field, wallMs) && !hasFraction ? 1_000 : Number.NEGATIVE_INFINITY;
+  return field.isStamp && !hasFraction ? 1_000 : Number.NEGATIVE_INFINITY;
 }
 
 function changesTime({ before, after }: FieldChange, wallMs: number): boolean {

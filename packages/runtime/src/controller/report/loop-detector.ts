@@ -7,7 +7,7 @@
  * | the reconcile of another object has undone it     | 2               | the same                         | the same                               | `shared-children.ts`, `event-delay.ts`  |
  * | a child is created that the handler has deleted   | 2               | doubles, up to 2 s               | `the handler has repeatedly deleted …` | `event-delay.ts`                        |
  * | a field changes in the child that triggered it    | 10              | none                             | `reconciles are in a loop: …`, event   | `field-streaks.ts`                      |
- * | a time changes in a status, without a timer       | 100 in a minute | none                             | `a time in a status …`                 | `field-streaks.ts`                      |
+ * | only times change in a status, without a timer    | 100 in a minute | none                             | `a time in a status …`                 | `field-streaks.ts`                      |
  * | only in a plan: anything, while time stands still | 20              | 1 s, or the plan stops it        | the finding `loops`                    | the operator's `reconcile-monitor.ts`   |
  */
 import type { Clock } from '../../clock.ts';
