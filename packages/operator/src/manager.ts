@@ -114,7 +114,7 @@ export class Manager {
       if (ignoredCalls.length === 0) continue;
       options.onWarning?.(`the Manager ignores ${ignoredCalls.join(', ')} of ${name}; configure the Manager instead`);
     }
-    return operatorManifests(specs, this.#settings, { name: this.#settings.name, ...options });
+    return operatorManifests(specs, this.#settings, { ...options, name: options.name ?? this.#settings.name });
   }
 
   /**

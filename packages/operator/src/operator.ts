@@ -272,7 +272,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Requests that handlers make beyond `.owns()` and `.watches()`, so that `manifests()` grants RBAC permissions for them: `.uses(Secret, ['get'])`. Children
-   * are read, created and changed without it; `ctx.delete` of one needs `['delete']`. `kindsIn(…)` stands for all kinds of some API groups.
+   * are read, created and changed without it; `ctx.delete` of one needs `deletable: true` in `.owns()`. `kindsIn(…)` stands for all kinds of some API groups.
    */
   uses(kind: AnyKind | KindsIn, verbs: readonly Verb[], options: UseOptions = {}): this {
     if (isKindsIn(kind)) {
@@ -427,7 +427,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   async manifests(this: Operator<K, never>, options: DeployOptions = {}): Promise<Manifests> {
     const { operatorManifests } = await import('./manifests/operator-manifests.ts');
     const { deployAs } = this.#settings.identity;
-    const named = deployAs === undefined ? options : { name: deployAs, ...options };
+    const named = deployAs === undefined ? options : { ...options, name: options.name ?? deployAs };
     return operatorManifests([completeSpec(this.#settings)], this.#settings.process, named);
   }
 

@@ -258,6 +258,12 @@ it.each([
   { from: 'its kind', operator: sites, options: {}, name: 'site-operator' },
   { from: '.deployAs()', operator: sites.deployAs('shop'), options: {}, name: 'shop' },
   {
+    from: '.deployAs() if the option is undefined',
+    operator: sites.deployAs('shop'),
+    options: { name: undefined } as {},
+    name: 'shop',
+  },
+  {
     from: '.deployAs() before the election',
     operator: sites.withLeaderElection(new LeaseElection('lock')).deployAs('shop'),
     options: {},
