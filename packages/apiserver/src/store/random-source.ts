@@ -10,7 +10,7 @@ export interface RandomSource {
 
 export const systemRandom: RandomSource = { uuid: () => randomUUID(), below: (limit) => randomInt(limit) };
 
-/** The same seed gives the same sequence (mulberry32; not for secrets). */
+/** The same seed gives the same sequence (mulberry32; not for secrets). The runtime has its own, which this package may not import. */
 export function seededRandom(seed: number): RandomSource {
   let state = seed >>> 0;
   const next = (): number => {

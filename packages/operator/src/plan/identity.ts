@@ -2,6 +2,8 @@
 import { groupOf } from '@k8sop/builders/internal';
 import type { KubeObject } from '@k8sop/runtime';
 
+export { resourceName } from '@k8sop/builders/internal';
+
 interface Typed {
   readonly apiVersion: string;
   readonly kind: string;
@@ -11,12 +13,6 @@ interface Typed {
 export function groupKind(typed: Typed): string {
   const group = groupOf(typed.apiVersion);
   return group === '' ? typed.kind : `${typed.kind}.${group}`;
-}
-
-/** `deployments.apps`, `services`. For a custom resource, this is also the name of its CRD. */
-export function resourceName(kind: { readonly apiVersion: string; readonly plural: string }): string {
-  const group = groupOf(kind.apiVersion);
-  return group === '' ? kind.plural : `${kind.plural}.${group}`;
 }
 
 export function objectId(object: KubeObject): string {

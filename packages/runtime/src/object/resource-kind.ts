@@ -2,8 +2,9 @@
  * The token by which a kind is named in code: builder classes, `customResource` results and rows of
  * the kind table all satisfy it structurally.
  */
-import { groupOf } from '@k8sop/builders/internal';
 import type { KubeObject } from './kube-object.ts';
+
+export { resourceName } from '@k8sop/builders/internal';
 
 export interface ResourceKind<T = KubeObject> {
   /** `v1`, `apps/v1`, `example.com/v1`. */
@@ -34,10 +35,4 @@ export function kindId(kind: KindName): string {
 /** Whether both name one kind and version. */
 export function isSameKind(a: KindName, b: KindName): boolean {
   return a.kind === b.kind && a.apiVersion === b.apiVersion;
-}
-
-/** As kubectl names a resource: `deployments.apps`, `pods`. */
-export function resourceName(kind: { readonly apiVersion: string; readonly plural: string }): string {
-  const group = groupOf(kind.apiVersion);
-  return group === '' ? kind.plural : `${kind.plural}.${group}`;
 }

@@ -18,6 +18,7 @@ export function assertSettings(settings: RaftSettings): void {
   if (peers === undefined || tls.mode !== 'disabled') assertHeadlessService(settings); // otherwise no name is resolved or verified
 }
 
+/** The limits of raft-core, which checks them again, in the names of `RaftConfig`'s options. */
 function timingProblem({ electionTimeoutMs, heartbeatMs }: RaftSettings): string | undefined {
   if (electionTimeoutMs < 100 || electionTimeoutMs > 10_000 || electionTimeoutMs % tickMs !== 0) {
     return `electionTimeout ${electionTimeoutMs} ms is not one of 100 ms, 110 ms … 10 s: use the nearest`;
