@@ -27,8 +27,8 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
   --image IMAGE            the pods' image (default: the operator's name, with the tag latest)
   --image-pull-secret NAME a Secret with the registry's credentials, in the pods' namespace; repeatable
   --namespace NAME         an existing namespace (default: a new one with the operator's name)
-  --name NAME              name of the workload, service account and roles (default: that of the leader election, or
-                           such as webapp-operator)
+  --name NAME              name of the workload, service account and roles (default: that of .deployAs(), else
+                           that of the leader election, else such as webapp-operator)
   --replicas N             default: 3 with RaftConfig, 2 with LeaseElection or webhooks, otherwise 1
   --env NAME=VALUE         set an environment variable in the pods, and while FILE is loaded; repeatable
   --env-from KIND/NAME     set the keys of secret/NAME or configmap/NAME as environment variables; repeatable

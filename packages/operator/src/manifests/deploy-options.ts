@@ -19,7 +19,7 @@ import { defaultProbePort, type DeployedSpec, type ProcessSettings } from '../op
 export interface DeployOptions {
   /**
    * Name of the workload, its service account and its roles.
-   * @default the name of the leader election, otherwise such as 'webapp-operator', or 'webapp-dns-operator' with `.named('dns')`
+   * @default the name of `.deployAs()`, otherwise that of the leader election, otherwise such as 'webapp-operator', or 'webapp-dns-operator' with `.named('dns')`
    */
   readonly name?: string;
   /** Image of the pods. @default the name, with the tag `latest` */

@@ -79,7 +79,7 @@ export class LeaseElection implements Election {
     return { by: 'lease', name, namespace };
   }
 
-  /** Called by the operator. Never rejects: requests to an unreachable API server are retried. */
+  /** Called by the operator. Rejects only for an invalid environment variable: requests to an unreachable API server are retried. */
   async open(ports: ElectionPorts): Promise<OpenElection> {
     const environment = readRaftEnvironment();
     const { name, namespace = environment.namespace, leaseSeconds = defaultLeaseSeconds } = this.#choices;
