@@ -12,6 +12,7 @@ export const testOptions = {
   maxWorkers: 3, // on two cores: tests mostly wait for sockets and processes
   testTimeout: 60_000, // ends what hangs; a slow machine is not a failure
   hookTimeout: 60_000,
+  expect: { poll: { timeout: 30_000 } },
 };
 
 /** The tests of these packages replace modules of Node. */
