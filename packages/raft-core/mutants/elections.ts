@@ -5,6 +5,7 @@ const election = 'test/paper/election.test.ts';
 const pitfalls = 'test/paper/pitfalls.test.ts';
 const membership = 'test/paper/membership.test.ts';
 const candidates = 'test/paper/competing-candidates.test.ts';
+const lateVotes = 'test/paper/late-votes.test.ts';
 const slowDisks = 'test/paper/slow-disks.test.ts';
 
 export const electionMutants: readonly Mutant[] = [
@@ -92,8 +93,8 @@ export const electionMutants: readonly Mutant[] = [
     name: 'campaigns skip the pre-vote',
     rule: 'pre-vote and check-quorum',
     within: 'campaign',
-    find: "(state) === 'won'",
-    replace: "(state) !== 'lost'",
+    find: "(state, state.preVotes) === 'won'",
+    replace: "(state, state.preVotes) !== 'lost'",
     test: [election, 'changes no term while a leader is alive'],
   },
   {
@@ -343,7 +344,63 @@ export const electionMutants: readonly Mutant[] = [
     within: 'tickFollower',
     find: 'if (!isHardStateDurable(state)) return;',
     replace: '',
-    test: [slowDisks, 'replaces a crashed leader, and keeps the successor'],
+    test: [slowDisks, 'replaces a crashed leader'],
+  },
+  {
+    name: 'a pre-vote voids a vote that waits for the disk',
+    rule: 'pitfall stalled disk',
+    within: 'preVoteDenial',
+    find: '!isHardStateDurable(state)',
+    replace: 'false',
+    test: [slowDisks, 'replaces a crashed leader within six writes'],
+  },
+  {
+    name: 'a late vote elects nobody',
+    rule: 'pitfall stalled disk',
+    within: 'handleLateVote',
+    find: 'becomeLeader(state)',
+    replace: 'void 0',
+    test: [slowDisks, 'replaces a crashed leader within six writes'],
+  },
+  {
+    name: 'late votes elect a node that has not counted its own vote',
+    rule: 'late votes',
+    within: 'handleLateVote',
+    find: '!state.votes.has(state.id) ||',
+    replace: '',
+    test: [lateVotes, 'does not elect a node that has restarted'],
+  },
+  {
+    name: 'late votes elect a removed node',
+    rule: 'late votes',
+    within: 'handleLateVote',
+    find: '|| !isPromotable(state)',
+    replace: '',
+    test: [lateVotes, 'has since learned of its removal'],
+  },
+  {
+    name: 'the votes of a leader outlast its leadership',
+    rule: 'late votes',
+    within: 'becomeLeader',
+    find: 'state.votes.clear();',
+    replace: '',
+    test: [lateVotes, 'does not elect a node twice'],
+  },
+  {
+    name: 'votes outlast the leader of their term',
+    rule: 'late votes',
+    within: 'becomeFollower',
+    find: 'if (leaderId !== 0) state.votes.clear();',
+    replace: '',
+    test: [lateVotes, 'has heard the leader of the term'],
+  },
+  {
+    name: 'votes outlast their term',
+    rule: 'late votes',
+    within: 'enterTerm',
+    find: 'state.votes.clear();',
+    replace: '',
+    test: [lateVotes, 'in which it has voted for another'],
   },
   {
     name: 'a full disk gets the time of a slow one',

@@ -47,7 +47,7 @@ export function noteDeniedVote(state: RaftState): void {
   retryIn(state, retryHeartbeats.other);
 }
 
-/** A vote arrived after this node had abandoned its campaign, so it did not wait long enough. */
+/** A vote arrived after this node's election had timed out, so it did not wait long enough. */
 export function noteLateVote(state: RaftState): void {
   state.backoffFactor = Math.min(2 * state.backoffFactor, maxBackoffFactor);
 }

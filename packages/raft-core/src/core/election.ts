@@ -13,17 +13,25 @@ import { isVotingId, otherVoters } from './peers.ts';
 import { isDiskStalled } from './persistence.ts';
 import { voteDenialMs, remainingLeaseMs } from './vote-promise.ts';
 import { jointTally, type Tally } from './quorum/majority.ts';
-import { hasUnappliedConfiguration, isPromotable, trace, type RaftState } from './raft-state.ts';
-import { deferToCandidate, headStartMs, noteCompetingCandidate, noteDeniedVote } from './competing-candidates.ts';
+import { hasUnappliedConfiguration, isHardStateDurable, isPromotable, trace, type RaftState } from './raft-state.ts';
+import {
+  deferToCandidate,
+  headStartMs,
+  noteCompetingCandidate,
+  noteDeniedVote,
+  noteLateVote,
+} from './competing-candidates.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './role-change.ts';
+
+type Votes = Map<NodeId, boolean>;
 
 /** Starts a pre-vote unless a rule forbids it; returns the rule. */
 export function campaign(state: RaftState, reason: string): string | undefined {
   const problem = campaignProblem(state, false);
   if (problem !== undefined) return problem;
   becomePreCandidate(state, reason);
-  state.votes.set(state.id, true);
-  if (tally(state) === 'won') {
+  state.preVotes.set(state.id, true);
+  if (tally(state, state.preVotes) === 'won') {
     startElection(state, false, 'no other voter');
     return undefined;
   }
@@ -112,17 +120,28 @@ export function learnCommit(state: RaftState, message: PreVoteRequest | PreVoteR
 /** Counts a pre-vote response for the current campaign. */
 export function handlePreVoteResponse(state: RaftState, response: PreVoteResponse): void {
   if (!response.granted && response.remainingMs > 0) noteRetry(state, response.remainingMs);
-  recordVote(state, response.from, response.granted);
-  const outcome = tally(state);
+  recordVote(state, state.preVotes, response);
+  const outcome = tally(state, state.preVotes);
   if (outcome === 'won') startElection(state, false, 'won the pre-vote');
   if (outcome === 'lost') loseElection(state, 'lost the pre-vote');
 }
 
 /** Counts a vote. */
 export function handleVoteResponse(state: RaftState, response: VoteResponse): void {
-  recordVote(state, response.from, response.granted);
+  recordVote(state, state.votes, response);
   if (!response.granted) noteDeniedVote(state);
   decideElection(state);
+}
+
+/**
+ * Counts a vote that was granted after this node's election had timed out. Otherwise a voter whose disk is slower than the
+ * election timeout could never elect a node with a fast disk. The result is that of a candidate that had waited longer.
+ */
+export function handleLateVote(state: RaftState, response: VoteResponse): void {
+  noteLateVote(state);
+  if (!state.votes.has(state.id) || !isPromotable(state)) return;
+  recordVote(state, state.votes, response);
+  if (tally(state, state.votes) === 'won') becomeLeader(state);
 }
 
 /** This node's vote for itself is durable: it counts now (O6). */
@@ -158,7 +177,7 @@ function startElection(state: RaftState, transfer: boolean, reason: string): voi
 
 /** A candidate leads only once its own vote, and with it the term, is durable, however many others voted for it (O6). */
 function decideElection(state: RaftState): void {
-  const outcome = tally(state);
+  const outcome = tally(state, state.votes);
   if (outcome === 'won' && state.votes.has(state.id)) becomeLeader(state);
   if (outcome === 'lost') loseElection(state, 'lost the election');
 }
@@ -169,12 +188,12 @@ function loseElection(state: RaftState, reason: string): void {
   state.retryAtMs = retryAtMs;
 }
 
-function recordVote(state: RaftState, from: NodeId, granted: boolean): void {
-  if (isVotingId(state, from) && !state.votes.has(from)) state.votes.set(from, granted);
+function recordVote(state: RaftState, votes: Votes, { from, granted }: PreVoteResponse | VoteResponse): void {
+  if (isVotingId(state, from) && !votes.has(from)) votes.set(from, granted);
 }
 
-function tally(state: RaftState): Tally {
-  return jointTally(state.voterIds, state.outgoingIds, (id) => state.votes.get(id));
+function tally(state: RaftState, votes: Votes): Tally {
+  return jointTally(state.voterIds, state.outgoingIds, (id) => votes.get(id));
 }
 
 /** Records the earliest time at which a voter that denied the pre-vote may grant it. */
@@ -186,6 +205,8 @@ function noteRetry(state: RaftState, remainingMs: number): void {
 function preVoteDenial(state: RaftState, request: PreVoteRequest, waitMs: number): string | undefined {
   if (waitMs > 0) return `a vote promise lasts ${Math.ceil(waitMs)} ms more`;
   if (request.term <= state.term) return `term ${request.term} is not above ${state.term}`;
+  // A new term would void the vote that is being stored.
+  if (state.vote !== 0 && !isHardStateDurable(state)) return 'its vote is not durable yet';
   return isUpToDate(state, request.lastTerm, request.lastIndex) ? undefined : 'log is behind';
 }
 

@@ -98,7 +98,13 @@ export interface RaftState {
    * heard.
    */
   backoffFactor: number;
-  votes: Map<NodeId, boolean>;
+  /** Of the current pre-vote. */
+  readonly preVotes: Map<NodeId, boolean>;
+  /**
+   * Of this node's election in the current term. They outlast its timeout, but no leader of the term and no restart: a node that led a
+   * term twice could replace entries that it had sent.
+   */
+  readonly votes: Map<NodeId, boolean>;
 
   /**
    * Votes are denied until these times: the vote promise to a leader, the node's own published lease, and the wait
@@ -184,6 +190,7 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
     electionElapsed: 0,
     electionWait: 0,
     backoffFactor: 1,
+    preVotes: new Map(),
     votes: new Map(),
     promiseUntilMs: 0,
     ownLeaseUntilMs: 0,

@@ -17,6 +17,7 @@ export function becomeFollower(state: RaftState, term: Term, leaderId: NodeId, r
   }
   if (state.role === 'candidate') withdrawVoteRequests(state);
   if (term > state.term) enterTerm(state, term, 0);
+  if (leaderId !== 0) state.votes.clear();
   resetTimers(state);
   if (state.leaderId !== leaderId) {
     state.leaderId = leaderId;
@@ -44,6 +45,7 @@ export function becomeCandidate(state: RaftState, reason: string): void {
 /** Leads the current term: fresh progress of every member and an empty entry, without which nothing commits. */
 export function becomeLeader(state: RaftState): void {
   resetTimers(state);
+  state.votes.clear();
   state.leaderId = state.id;
   state.leaderSeenMs = state.nowMs;
   state.backoffFactor = 1;
@@ -69,6 +71,7 @@ function enterTerm(state: RaftState, term: Term, vote: NodeId): void {
   state.vote = vote;
   state.promiseMs = Math.max(state.promiseMs, state.timing.electionTimeoutMs);
   state.held = [];
+  state.votes.clear();
 }
 
 function resetTimers(state: RaftState): void {
@@ -76,6 +79,6 @@ function resetTimers(state: RaftState): void {
   state.suspect = false;
   state.ticksPastPromise = 0;
   state.retryAtMs = 0;
-  state.votes.clear();
+  state.preVotes.clear();
   redrawElectionWait(state);
 }

@@ -7,6 +7,7 @@ import { RaftError } from '../errors.ts';
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Heartbeat, LeaseEnded, Message } from '../message.ts';
 import {
+  handleLateVote,
   handlePreVoteRequest,
   handleVoteRequest,
   learnCommit,
@@ -18,7 +19,7 @@ import { responseProblem, handleResponse } from './leader.ts';
 import { send } from './outbox.ts';
 import { voteDenialMs } from './vote-promise.ts';
 import { isLeading, trace, type RaftState } from './raft-state.ts';
-import { noteLateVote, noteDeniedVote } from './competing-candidates.ts';
+import { noteDeniedVote } from './competing-candidates.ts';
 import { becomeFollower } from './role-change.ts';
 import { decodeConfiguration, memberOf } from '../configuration.ts';
 import { messageProblem } from './validate-message.ts';
@@ -60,7 +61,7 @@ function dispatch(state: RaftState, message: CurrentMessage): void {
       break;
     case 'voteResponse':
       if (state.role === 'candidate') handleVoteResponse(state, message);
-      else if (state.role !== 'leader' && message.granted) noteLateVote(state);
+      else if (state.role !== 'leader' && message.granted) handleLateVote(state, message);
       break;
     case 'appendAccepted':
     case 'appendRejected':

@@ -4,16 +4,17 @@ import { Prng } from '../../src/core/prng.ts';
 import { ScriptedCluster, type ScriptOptions } from '../../src/testing/index.ts';
 import { settled } from './peer-messages.ts';
 
-/** Three voters, led by node 1. Each write takes as long as `syncMs` returns when it begins. */
+/** Voters that are led by node 1. Each write takes as long as `syncMs` returns when it begins. */
 class SlowCluster {
   readonly script: ScriptedCluster;
   syncMs: (id: number) => number = () => 0;
-  running = [1, 2, 3];
+  running: readonly number[];
   storageFull = false;
   readonly #durableAtMs = new WeakMap<object, number>();
 
-  constructor(core: ScriptOptions['core'] = {}) {
-    this.script = settled(new ScriptedCluster({ voters: [1, 2, 3], core }));
+  constructor(core: ScriptOptions['core'] = {}, voters = [1, 2, 3]) {
+    this.script = settled(new ScriptedCluster({ voters, core }));
+    this.running = voters;
   }
 
   /** The running nodes that may act now. */
@@ -131,5 +132,23 @@ describe('a cluster whose disks are all slow', () => {
     cluster.script.propose(cluster.script.leader, Uint8Array.of(1));
     cluster.run(2 * typicalMs);
     expect(cluster.holders).toEqual(holders);
+  });
+});
+
+describe.each([3, 5])('a cluster of %i in which each majority has a slow disk', (size) => {
+  const seeds = Array.from({ length: 20 }, (_, seed) => seed + 1);
+  const voters = Array.from({ length: size }, (_, index) => index + 1);
+
+  it.each(seeds)('replaces a crashed leader within six writes, seed %i', (seed) => {
+    const random = new Prng(seed, 0);
+    const cluster = new SlowCluster({ seed }, voters);
+    const slow = voters.slice(1);
+    const fastCount = 1 + random.below((size - 1) / 2);
+    while (slow.length > size - 1 - fastCount) slow.splice(random.below(slow.length), 1);
+    const typicalMs = 200 + random.below(1_800);
+    cluster.syncMs = (id) => (slow.includes(id) ? typicalMs * (0.75 + random.below(50) / 100) : 0);
+    cluster.running = voters.slice(1);
+    cluster.run(6 * typicalMs, () => cluster.holders.length > 0);
+    expect(cluster.holders).toHaveLength(1);
   });
 });
