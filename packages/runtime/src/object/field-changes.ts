@@ -25,12 +25,19 @@ export function fieldChanges(before: unknown, after: unknown, path = ''): FieldC
   const opens = (value: unknown): boolean => isObject(value) || (value === undefined && openedMap.test(path));
   if (opens(before) && opens(after)) {
     const [one = {}, other = {}] = [before, after] as (Fields | undefined)[];
-    const own = (map: Fields, key: string): unknown => (Object.hasOwn(map, key) ? map[key] : undefined);
-    return Object.keys({ ...one, ...other })
-      .sort()
-      .flatMap((key) => fieldChanges(own(one, key), own(other, key), pathTo(path, key)));
+    return differingKeys(one, other).flatMap((key) => fieldChanges(own(one, key), own(other, key), pathTo(path, key)));
   }
   return itemChanges(before ?? [], after ?? [], path) ?? [change(path, before, after)];
+}
+
+function differingKeys(one: Fields, other: Fields): readonly string[] {
+  const changed = Object.keys(one).filter((key) => !sameJson(one[key], own(other, key)));
+  const added = Object.keys(other).filter((key) => !Object.hasOwn(one, key));
+  return [...changed, ...added].sort();
+}
+
+function own(map: Fields, key: string): unknown {
+  return Object.hasOwn(map, key) ? map[key] : undefined;
 }
 
 /** Undefined unless both are lists whose items have keys. */

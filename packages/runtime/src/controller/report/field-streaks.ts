@@ -73,10 +73,11 @@ export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcil
 /** The streaks of times in a status after a reconcile. Each lasts for one minute from its first change. */
 export function nextStatusStreaks(streaks: readonly Streak[], reconcile: Reconcile): readonly Streak[] {
   const { triggers, nowMs } = reconcile;
-  if (triggers.some(isTimer)) return streaks;
+  const written = reconcile.written.filter(({ fields }) => fields.some(isOfStatus));
+  if (written.length === 0 || triggers.some(isTimer)) return streaks;
   const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
-  const grown = changedFields(reconcile)
-    .filter(({ path, isStamp }) => isStamp && path.startsWith('status.'))
+  const grown = changedFields({ ...reconcile, written })
+    .filter((field) => field.isStamp && isOfStatus(field))
     .map((field) => ({
       expiresAtMs: nowMs + statusWindowMs,
       ...grow(live, field),
@@ -144,6 +145,10 @@ function isOfOtherObject({ reason, kind }: Trigger): boolean {
 
 function isTimer({ reason }: Trigger): boolean {
   return reason === 'requeue' || reason === 'retry' || reason === 'resync';
+}
+
+function isOfStatus({ path }: FieldChange): boolean {
+  return path.startsWith('status.');
 }
 
 function isNumber({ before, after }: FieldChange): boolean {
