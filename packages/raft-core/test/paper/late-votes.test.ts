@@ -1,10 +1,12 @@
 /** A vote that arrives after the candidate's timeout still counts, unless the term has had a leader. */
 import { describe, expect, it } from 'vitest';
-import type { VoteResponse } from '../../src/message.ts';
+import type { Message, VoteResponse } from '../../src/message.ts';
 import { ScriptedCluster } from '../../src/testing/index.ts';
 import { heartbeat, inFlightOfType, preVoteRequest, receive, settled, voteRequest } from './peer-messages.ts';
 
 const lateVote: VoteResponse = { type: 'voteResponse', from: 2, to: 1, term: 2, granted: true, remainingMs: 0 };
+
+const isVoteOrForNodeOne = ({ type, to }: Message): boolean => type === 'voteResponse' || to === 1;
 
 /** Node 1 was a candidate of term 2, received no vote, and has begun another pre-vote. */
 function timedOut(): ScriptedCluster {
@@ -70,7 +72,7 @@ describe('a late vote', () => {
     script.settle(({ to }) => to === 1);
     script.advance(300);
     script.campaign(3);
-    script.settle(({ type, to }) => to === 1 || type === 'voteResponse');
+    script.settle(isVoteOrForNodeOne);
     script.tick(31, [3]);
     receive(script, preVoteRequest({ from: 2, to: 3, term: 3, commit: 3, commitTerm: 2 }));
     script.settle(() => true);

@@ -146,7 +146,7 @@ describe.each([3, 5])('a cluster of %i in which each majority has a slow disk', 
     const fastCount = 1 + random.below((size - 1) / 2);
     while (slow.length > size - 1 - fastCount) slow.splice(random.below(slow.length), 1);
     const typicalMs = 200 + random.below(1_800);
-    cluster.syncMs = (id) => (slow.includes(id) ? typicalMs * (0.75 + random.below(50) / 100) : 0);
+    cluster.syncMs = (id) => slowOn(slow, typicalMs * (0.75 + random.below(50) / 100))(id);
     cluster.running = voters.slice(1);
     cluster.run(6 * typicalMs, () => cluster.holders.length > 0);
     expect(cluster.holders).toHaveLength(1);
