@@ -92,14 +92,13 @@ export class SharedInformers implements InformerRegistry {
     const selection = selectionOf(scope);
     const found: CachedInformer<KubeObject>[] = [];
     for (const entry of this.#entries.values()) {
+      if (entry.selection !== selection || !isSameKind(entry.informer.kind, kind)) continue;
       const { namespaces, metadataOnly } = entry.informer;
       const covers =
         namespaces === undefined || (scope.namespace !== undefined && namespaces.includes(scope.namespace));
       const complete = scope.metadataOnly === true || !metadataOnly;
       const isListed = !entry.informer.isMissing(scope.namespace);
-      if (entry.selection === selection && covers && isListed && complete && isSameKind(entry.informer.kind, kind)) {
-        found.push(entry.informer);
-      }
+      if (covers && isListed && complete) found.push(entry.informer);
     }
     if (found.length < 2) return found[0] as unknown as Informer<T> | undefined;
     const { index, preferred = [] } = scope;

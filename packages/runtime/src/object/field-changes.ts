@@ -11,9 +11,16 @@ export interface FieldChange {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
+type Keyer = (item: unknown) => unknown;
 
 /** The first of these that identifies every item of a list names the items in paths. */
 const listKeys = ['name', 'type', 'mountPath', 'containerPort', 'port'];
+const keyers = listKeys.map(
+  (key): Keyer =>
+    (item) =>
+      isObject(item) ? item[key] : undefined,
+);
+const itself: Keyer = (item) => item;
 /** Maps whose entries are reported one by one, even if the map itself is new. */
 const openedMap = /(?:^|\.)(?:metadata|labels|annotations|data|status)$/;
 const shownFields = 3;
@@ -43,19 +50,28 @@ function own(map: Fields, key: string): unknown {
 /** Undefined unless both are lists whose items have keys. */
 function itemChanges(before: unknown, after: unknown, path: string): FieldChange[] | undefined {
   if (!Array.isArray(before) || !Array.isArray(after) || before.length + after.length === 0) return undefined;
-  const keyers = path.endsWith('finalizers')
-    ? [(item: unknown) => item]
-    : listKeys.map((key) => (item: unknown) => (isObject(item) ? item[key] : undefined));
-  for (const keyOf of keyers) {
-    const [one, other] = [before, after].map((list) => new Map(list.map((item) => [keyOf(item), item as unknown])));
-    if (one?.size !== before.length || other?.size !== after.length) continue;
-    const keys = [...new Set([...one.keys(), ...other.keys()])];
-    if (keys.some((key) => typeof key !== 'string' && typeof key !== 'number')) continue;
-    const changes = keys.flatMap((key) => fieldChanges(one.get(key), other.get(key), `${path}[${String(key)}]`));
-    const orders = [[...one.keys()].filter((key) => other.has(key)), [...other.keys()].filter((key) => one.has(key))];
+  for (const keyOf of path.endsWith('finalizers') ? [itself] : keyers) {
+    const one = itemsByKey(before, keyOf);
+    const other = one && itemsByKey(after, keyOf);
+    if (one === undefined || other === undefined) continue;
+    const keys = [...one.keys()];
+    const added = [...other.keys()].filter((key) => !one.has(key));
+    const changes = [...keys, ...added].flatMap((key) => fieldChanges(one.get(key), other.get(key), `${path}[${key}]`));
+    const orders = [keys.filter((key) => other.has(key)), [...other.keys()].filter((key) => one.has(key))];
     return sameJson(orders[0], orders[1]) ? changes : [...changes, change(`${path} (order)`, orders[0], orders[1])];
   }
   return undefined;
+}
+
+/** Undefined unless each item has a key of its own. */
+function itemsByKey(list: readonly unknown[], keyOf: Keyer): Map<string | number, unknown> | undefined {
+  const items = new Map<string | number, unknown>();
+  for (const item of list) {
+    const key = keyOf(item);
+    if ((typeof key !== 'string' && typeof key !== 'number') || items.has(key)) return undefined;
+    items.set(key, item);
+  }
+  return items;
 }
 
 function change(path: string, before: unknown, after: unknown): FieldChange {

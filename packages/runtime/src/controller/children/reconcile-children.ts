@@ -3,7 +3,7 @@
  * and the groups of `kindsIn` take the same path. docs/adr/0019-children-of-any-kind.md follows one owner along it.
  */
 import { groupOf, isObject } from '@k8sop/builders/internal';
-import { assertAwaited } from '../../object/assert-awaited.ts';
+import { assertAwaited, assertFieldsAwaited } from '../../object/assert-awaited.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { JsonObject, KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf, type ObjectKey } from '../../object/object-key.ts';
@@ -182,7 +182,7 @@ export class ReconcileChildren {
   #objectOf(manifest: Manifestable<KubeObject>): KubeObject {
     assertAwaited(manifest, 'ctx.apply(): the manifest');
     const object = isBuilder(manifest) ? manifest.toJSON() : (manifest as KubeObject);
-    for (const [name, value] of Object.entries(object ?? {})) assertAwaited(value, `ctx.apply(): ${name}`);
+    assertFieldsAwaited(object, 'ctx.apply()');
     if (declaresGroups(this.#environment.spec)) assertManifest(object);
     return object;
   }

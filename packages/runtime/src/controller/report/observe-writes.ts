@@ -151,13 +151,15 @@ async function observe<Result>(
 /** Call it before the request is sent, because its watch event may overtake its response. */
 function earlierStates(informers: Informers, log: WriteLog, { kind, key, options }: Target): readonly EarlierState[] {
   const informer = informers.locate(kind, key);
+  const cached = informer?.get(key);
+  const { read, subresource } = options;
   // The cached object comes first, because a handler may have edited the others.
   return [
-    { object: informer?.get(key), metadataOnly: informer?.metadataOnly === true },
+    cached && { object: cached, metadataOnly: informer?.metadataOnly === true },
     log.lastSeen(kind, key),
-    options.subresource === 'scale' ? log.lastSeen(scaleKind, key) : undefined,
-    { object: options.read, metadataOnly: isMetadataOnly(options.read) },
-  ].filter((state): state is EarlierState => state?.object !== undefined);
+    subresource === 'scale' ? log.lastSeen(scaleKind, key) : undefined,
+    read && { object: read, metadataOnly: isMetadataOnly(read) },
+  ].filter((state) => state !== undefined);
 }
 
 /** The client gives each response the kind of its request, also a Scale. */
@@ -170,8 +172,8 @@ function lockOf(operations: readonly JsonPatchOperation[]): string | undefined {
   return lock === undefined || lock.op === 'remove' ? undefined : String(lock.value);
 }
 
-function isMetadataOnly(object: KubeObject | undefined): boolean {
-  return Object.keys(object ?? {}).every((name) => name === 'apiVersion' || name === 'kind' || name === 'metadata');
+function isMetadataOnly(object: KubeObject): boolean {
+  return Object.keys(object).every((name) => name === 'apiVersion' || name === 'kind' || name === 'metadata');
 }
 
 function isDryRunEviction(eviction: KubeObject): boolean {
