@@ -20,7 +20,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: 'fast',
+          name: 'fast, shared', // Vitest orders projects by name, and this one ends with short files
           include: [
             '{packages,apps}/*/{src,test}/**/*.test.ts',
             '{e2e/fidelity,e2e/harness,e2e/models,scripts}/**/*.test.ts',
