@@ -264,6 +264,12 @@ it.each([
     name: 'shop',
   },
   {
+    from: 'its Manager if the option is undefined',
+    operator: new Manager({ name: 'shop' }).add(sites),
+    options: { name: undefined } as {},
+    name: 'shop',
+  },
+  {
     from: '.deployAs() before the election',
     operator: sites.withLeaderElection(new LeaseElection('lock')).deployAs('shop'),
     options: {},
