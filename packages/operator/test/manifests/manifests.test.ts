@@ -254,19 +254,19 @@ it.each<{ what: string; operator: { manifests(): Promise<Manifests> }; seconds: 
   expect((await operator.manifests()).toYAML()).toContain(`terminationGracePeriodSeconds: ${seconds}\n`);
 });
 
-it.each([
+it.each<{ from: string; operator: Pick<Manager, 'manifests'>; options: object; name: string }>([
   { from: 'its kind', operator: sites, options: {}, name: 'site-operator' },
   { from: '.deployAs()', operator: sites.deployAs('shop'), options: {}, name: 'shop' },
   {
     from: '.deployAs() if the option is undefined',
     operator: sites.deployAs('shop'),
-    options: { name: undefined } as {},
+    options: { name: undefined },
     name: 'shop',
   },
   {
     from: 'its Manager if the option is undefined',
     operator: new Manager({ name: 'shop' }).add(sites),
-    options: { name: undefined } as {},
+    options: { name: undefined },
     name: 'shop',
   },
   {
