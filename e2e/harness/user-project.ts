@@ -2,7 +2,7 @@
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { run } from '../cluster/shell.ts';
+import { limitSeconds, run } from '../cluster/shell.ts';
 import { usePrograms } from './kubernetes-programs.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -38,7 +38,7 @@ export class UserProject implements AsyncDisposable {
     return writeFile(join(this.folder, 'k8sop.config.ts'), `export default ${config};`);
   }
 
-  /** Resolves with the output. @throws Error with the output, at the first command that fails */
+  /** Resolves with the output. @throws Error with the output, at the first command that fails or hangs */
   paste(commands: string): Promise<string> {
     const env = {
       HOME: this.folder,
@@ -46,7 +46,9 @@ export class UserProject implements AsyncDisposable {
       npm_config_offline: 'true',
       npm_config_update_notifier: 'false',
     };
-    return run(['bash', '-eo', 'pipefail', '-c', `exec 2>&1\n${commands}`], { cwd: this.folder, env });
+    const shell = ['bash', '-eo', 'pipefail', '-c', `exec 2>&1\n${commands}`];
+    // Unlike a test's timeout, this one names the commands, and ends the shell's children too.
+    return run(['timeout', '--verbose', `${limitSeconds}`, ...shell], { cwd: this.folder, env });
   }
 
   [Symbol.asyncDispose](): Promise<void> {
