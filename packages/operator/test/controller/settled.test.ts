@@ -13,6 +13,8 @@ const Shop = customResource({
 });
 const shopCount = 200;
 const resyncCount = 10;
+/** A jump of 10 s can pass both a watch's bookmark (60 s) and its idle timeout (70 s), and the reconnect costs a list. */
+const interval = '5s';
 
 it(`${shopCount} settled objects cost no request but watches in ${resyncCount} resyncs`, {
   timeout: 120_000,
@@ -21,7 +23,7 @@ it(`${shopCount} settled objects cost no request but watches in ${resyncCount} r
   async function reconcile(ctx: Context<typeof Shop>): Promise<Action> {
     await ctx.apply(ConfigMap.manifest(ctx.name, { data: { image: ctx.resource.spec.image, empty: '' } }));
     runs += 1;
-    return Action.requeue('10s', { exact: true });
+    return Action.requeue(interval, { exact: true });
   }
   await using t = await testOperator(new Operator(Shop).reconcile(reconcile).owns(ConfigMap), {
     within: '40s',
@@ -31,11 +33,10 @@ it(`${shopCount} settled objects cost no request but watches in ${resyncCount} r
   await t.until(ConfigMap, `shop-${shopCount - 1}`);
   await t.advance('2s');
   await t.idle();
-  const requests = (): number =>
-    t.api.trace.requests({ user: 'operator' }).filter(({ verb }) => verb !== 'watch').length;
-  const [sent, ran] = [requests(), runs];
-  for (let resync = 0; resync < resyncCount; resync++) await t.advance('10s');
+  const requests = () => t.api.trace.requests({ user: 'operator' }).filter(({ verb }) => verb !== 'watch');
+  const [sent, ran] = [requests().length, runs];
+  for (let resync = 0; resync < resyncCount; resync++) await t.advance(interval);
   await t.idle();
   expect(runs - ran).toBeGreaterThanOrEqual(shopCount * resyncCount);
-  expect(requests() - sent).toBe(0);
+  expect(requests().slice(sent)).toEqual([]);
 });
