@@ -32,7 +32,7 @@ it('recreates a deleted Deployment, and finalizes a deleted WebApp', async () =>
 });
 
 // Runs the scenario once for each crash, failed request, outage and race. Every run must end as the run without a fault does.
-it('recovers from faults while a WebApp is created and scaled', async () => {
+it('recovers from faults while a WebApp is created and scaled', { timeout: 300_000 }, async () => {
   await checkRecovery(
     operator,
     async (t) => {

@@ -43,7 +43,7 @@ async function openNode(ordinal: number, peers: Readonly<Record<number, string>>
     .nodeId(ordinal)
     .peers(peers)
     .host('127.0.0.1')
-    .electionTimeout('1s') // a transfer gives up after four of these, and all groups share one event loop
+    .electionTimeout('1s') // a transfer gives up after four of these, and the nodes share one event loop
     .namespace('default')
     .settings();
   return await RaftNode.open(settings, {
@@ -106,7 +106,7 @@ async function scaleDownDuringDemotion(turns: number): Promise<{ voters: number[
 }
 
 describe('a leader that stops permanently while it demotes the only other voter', { timeout: 60_000 }, () => {
-  it.concurrent.each([-8, -1, 0, 1, 2, 4, 8, 16])('leaves that member as the voter: %i turns later', async (turns) => {
+  it.each([-8, -1, 0, 1, 2, 4, 8, 16])('leaves that member as the voter: %i turns later', async (turns) => {
     const { voters, survivor } = await scaleDownDuringDemotion(turns);
     expect(voters).toEqual([survivor]);
   });
