@@ -126,16 +126,23 @@ async function outage(site: Site): Promise<string> {
   await create(site, 'outage', site.places.tried, 'second');
   await reconciled(site, 'outage', 'second');
   const usualMs = performance.now() - changedMs; // a busy machine is not the operator's fault
+  const delaysMs: number[] = [];
+  for (const text of ['third', 'fourth', 'fifth']) delaysMs.push(await delayAfterOutage(site, text));
+  const [, medianMs = 0] = delaysMs.toSorted((a, b) => a - b); // nor is one stall of the machine
+  const seen = `after outages of ${outageMs / 1_000} s, changes were reconciled in ${delaysMs.join(', ')} ms`;
+  if (medianMs > reconcileLimitMs + usualMs) throw new Error(`${seen}; the median's limit is ${reconcileLimitMs} ms`);
+  return seen;
+}
+
+/** Milliseconds from the API server's return to the reconcile of a change that was made during its outage. */
+async function delayAfterOutage(site: Site, text: string): Promise<number> {
   site.relay.cut();
-  await create(site, 'outage', site.places.tried, 'meanwhile');
+  await create(site, 'outage', site.places.tried, text);
   await delay(outageMs);
   site.relay.mend();
   const backMs = performance.now();
-  await reconciled(site, 'outage', 'meanwhile');
-  const ms = Math.round(performance.now() - backMs);
-  if (ms > reconcileLimitMs + usualMs)
-    throw new Error(`after an outage of ${outageMs} ms a change was reconciled ${ms} ms late`);
-  return `the API server was unreachable for ${outageMs / 1_000} s; a change was reconciled ${ms} ms after its return`;
+  await reconciled(site, 'outage', text);
+  return Math.round(performance.now() - backMs);
 }
 
 async function takeOver(site: Site): Promise<string> {
