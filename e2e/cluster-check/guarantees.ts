@@ -8,6 +8,7 @@ import { ConfigMap } from '@k8sop/builders/kinds';
 import type { KubeObject } from '@k8sop/runtime';
 import type { Line } from '../../packages/operator/test/running-operator.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
+import { quantilesOf } from '../harness/quantiles.ts';
 import { Replica } from '../harness/replica.ts';
 import { ownershipChecks } from './ownership.ts';
 import type { Permission, Site } from './site.ts';
@@ -128,7 +129,7 @@ async function outage(site: Site): Promise<string> {
   const usualMs = performance.now() - changedMs; // a busy machine is not the operator's fault
   const delaysMs: number[] = [];
   for (const text of ['third', 'fourth', 'fifth']) delaysMs.push(await delayAfterOutage(site, text));
-  const [, medianMs = 0] = delaysMs.toSorted((a, b) => a - b); // nor is one stall of the machine
+  const medianMs = quantilesOf(delaysMs).p50; // nor is one stall of the machine
   const seen = `after outages of ${outageMs / 1_000} s, changes were reconciled in ${delaysMs.join(', ')} ms`;
   if (medianMs > reconcileLimitMs + usualMs) throw new Error(`${seen}; the median's limit is ${reconcileLimitMs} ms`);
   return seen;
