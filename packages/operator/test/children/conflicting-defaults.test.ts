@@ -50,3 +50,27 @@ it.each([
     await t.until(token, 'a', (child) => JSON.stringify(strategyOf(child)) === JSON.stringify(strategyOf(before)));
   },
 );
+
+it.for([
+  { request: 'read', verb: 'get', earlier: 0, fault: { status: 500 } },
+  { request: 'patch', verb: 'patch', earlier: 1, fault: { status: 500 } },
+  { request: 'patch', verb: 'patch', earlier: 1, fault: { conflict: true } },
+  { request: 'patch', verb: 'patch', earlier: 1, fault: { drop: 'after' } },
+] as const)('onImmutable spares a Deployment if the $request of the repair meets $fault', async (one) => {
+  const operator = new Operator(App)
+    .reconcile(async (ctx) => {
+      await ctx.apply(forms.Deployment(ctx.resource.spec.single), { onImmutable: 'replace' });
+    })
+    .owns({ kind: Deployment, deletable: true });
+  await using t = await testOperator(operator, { rights: 'manifests', within: '30s' });
+  await t.apply(app(false));
+  const before = await t.until(Deployment, 'a');
+  await t.idle();
+  const requests = { verb: one.verb, resource: 'deployments.apps' };
+  const fault = t.api.inject(requests, { ...one.fault, times: 1 });
+  t.api.inject(requests, { times: one.earlier }); // the newest fault wins, so the rejected apply passes
+  await t.apply(app(true));
+  await expect.poll(() => fault.hits, { timeout: 30_000 }).toBe(1);
+  const changed = await t.until(Deployment, 'a', ({ spec }) => spec?.strategy?.type === 'Recreate');
+  expect(changed.metadata.uid).toBe(before.metadata.uid);
+});

@@ -1,9 +1,11 @@
 /** One request of an apply, and the interface of the repairs that lead from one to the next. */
 import type { ApplyOptions, KubeClient, WriteResult } from '../client/kube-client.ts';
+import { StatusError } from '../client/status-error.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { fenceAnnotation } from './desired-match.ts';
 import { mayMiss } from './missed-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
+import { maxAttempts } from './same-object.ts';
 import type { SeenObject } from './write-caches.ts';
 
 /** The requests that an apply and its repairs send. */
@@ -40,6 +42,16 @@ export interface Repair {
   isTriggered<T extends KubeObject>(tried: Tried<T>): boolean;
   /** Undefined if the repair cannot help. `uses`: how often it has helped this apply before. */
   next<T extends KubeObject>(tried: Tried<T>, uses: number): Promise<Attempt<T> | undefined>;
+}
+
+/**
+ * Before a repair starts over, because the object has changed. If it gave up instead, the response that triggered it would stand: a
+ * success that misses content, or a 422, which counts as permanent and lets `onImmutable` delete the object.
+ */
+export function assertAttemptsLeft<T extends KubeObject>({ desired }: ApplyRequest<T>, uses: number): void {
+  if (uses < maxAttempts - 1) return;
+  const problem = `changed during ${maxAttempts} attempts to apply it; another client writes it continually`;
+  throw new StatusError(`${desired.kind} "${desired.metadata.name}" ${problem}`, { code: 409, reason: 'Conflict' });
 }
 
 /**

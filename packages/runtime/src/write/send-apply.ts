@@ -13,15 +13,16 @@
  * | 3. misses content, or is a 422 after  | is not patched, and the | content patch,      | fresh   | unset     | unset | version read |
  * |    a removal, for a custom resource   | object has changed      | which starts over   |         |           |       |              |
  * | 4. is as in row 3                     | is not patched          | content patch       | false   | true      | unset | the patch's  |
- * | 5. is a 422 for a default             | is of the main resource | conflicting default | fresh   | unset     | unset | the patch's  |
+ * | 5. is a 422 for a default             | is of the main resource | conflicting default | fresh   | unset     | unset | see below    |
  * | 6. is any other error                 |                         | fails               |         |           |       |              |
  * | 7. is a success                       | is a probe              | the same, for real  | false   | =         | =     | =            |
  * | 8. is a success                       |                         | returns             |         |           |       |              |
  *
  * Row 1 sets `force` to false if it yields all conflicting fields, and throws under `onConflict: 'fail'`. Row 2 locks on the version that it
- * reads; an apply with `admit` has only the UID in its last retry, and any other apply outside the status has no lock. Row 1 needs a
- * fresh attempt or row 4 before it fits again, and the other repairs count their uses, so the loop ends. After row 8,
- * `patch-entries.ts` uses `isPatched`.
+ * reads; an apply with `admit` has only the UID in its last retry, and any other apply outside the status has no lock. Row 5 locks on the
+ * version of its patch, but keeps the lock in that last retry, or if the patch gets a 409. Row 1 needs a fresh attempt or row 4 before it
+ * fits again, row 4 needs a fresh attempt, and the other repairs count their uses, so the loop ends. Rows 3 and 5 throw a 409 if the object
+ * keeps changing. After row 8, `patch-entries.ts` uses `isPatched`.
  */
 import type { WriteResult } from '../client/kube-client.ts';
 import type { KubeObject } from '../object/kube-object.ts';

@@ -5,12 +5,14 @@
  * the next apply, which omits them, removes them.
  */
 import { isObject } from '@k8sop/builders/internal';
-import { isServerStatus, isStatusError } from '../../client/status-error.ts';
+import { isDenied, isServerStatus } from '../../client/status-error.ts';
 import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonValue, type KubeObject, type ManagedFieldsEntry } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
-import { asRead, attemptOn, lockOn, optionsOf, type Repair } from '../attempt.ts';
+import { asRead, assertAttemptsLeft, attemptOn, lockOn, optionsOf, type Repair, type WriteClient } from '../attempt.ts';
 import { applyEntry, type FieldSet, unionOf } from '../field-set.ts';
+import type { ApplyRequest } from '../object-writer.ts';
+import { maxAttempts, readIfPermitted } from '../same-object.ts';
 
 export const conflictingDefault: Repair = {
   name: 'conflicting default',
@@ -21,10 +23,8 @@ export const conflictingDefault: Repair = {
 
   async next({ client, request, attempt, error }, uses) {
     const { kind, desired, signal } = request;
-    if (uses > 0) return undefined;
-    // The rejection stands; the next reconcile retries.
-    const giveUp = (other: unknown) => (isStatusError(other) ? undefined : Promise.reject(other as Error));
-    const live = await client.get(kind, keyOf(desired), { signal }).catch(giveUp);
+    if (uses === maxAttempts) return undefined;
+    const live = await readIfPermitted(client, { kind, key: keyOf(desired), signal, isWatched: false });
     if (live === undefined || live.metadata.uid !== (attempt.live ?? live).metadata.uid) return undefined;
     const managedFields = withLeftDefaults(live, {
       desired,
@@ -32,16 +32,41 @@ export const conflictingDefault: Repair = {
       own: applyEntry(live, request),
     });
     if (managedFields === undefined) return undefined;
-    const operations = [
-      { op: 'test', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
-      { op: 'replace', path: '/metadata/managedFields', value: managedFields },
-    ] as const;
-    const claimed = await client.jsonPatch(kind, keyOf(live), operations, optionsOf(request)).catch(giveUp);
-    if (claimed === undefined) return undefined;
-    await request.admit?.(claimed.object);
-    return attemptOn(request, asRead(claimed.object), lockOn(claimed.object));
+
+    const claimed = await writeEntries(client, request, live, managedFields);
+    if (claimed === 'rejected') return undefined;
+    if (claimed === 'outdated') {
+      assertAttemptsLeft(request, uses);
+      return attemptOn(request, asRead(live), attempt.lock);
+    }
+    await request.admit?.(claimed);
+    // The last retry after an outdated read has only the UID as its precondition, and no further retry would follow.
+    const isLastRetry = attempt.lock !== undefined && attempt.lock.resourceVersion === undefined;
+    return attemptOn(request, asRead(claimed), isLastRetry ? attempt.lock : lockOn(claimed));
   },
 };
+
+/** Throws an error that may not recur, such as a 503, because the 422 of the apply would count as permanent. */
+async function writeEntries<T extends KubeObject>(
+  client: WriteClient,
+  request: ApplyRequest<T>,
+  live: T,
+  managedFields: readonly ManagedFieldsEntry[],
+): Promise<T | 'outdated' | 'rejected'> {
+  // As a replaced value, an outdated resourceVersion gets a 409. A failed test would get a 422.
+  const operations = [
+    { op: 'test', path: '/metadata/uid', value: live.metadata.uid },
+    { op: 'replace', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
+    { op: 'replace', path: '/metadata/managedFields', value: managedFields },
+  ] as const;
+  try {
+    return (await client.jsonPatch(request.kind, keyOf(live), operations, optionsOf(request))).object;
+  } catch (error) {
+    if (isServerStatus(error, 409)) return 'outdated';
+    if (isDenied(error) || [400, 403, 404, 422].some((code) => isServerStatus(error, code))) return 'rejected';
+    throw error;
+  }
+}
 
 /** The fields outside of lists that a 422 names. */
 function rejectedPaths(error: unknown): readonly (readonly string[])[] {

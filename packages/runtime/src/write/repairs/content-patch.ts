@@ -11,12 +11,22 @@ import { isServerStatus } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
 import { asJson, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
-import { asRead, type Attempt, attemptOn, lockOn, manifestOf, optionsOf, type Repair, type Tried } from '../attempt.ts';
+import {
+  asRead,
+  assertAttemptsLeft,
+  type Attempt,
+  attemptOn,
+  lockOn,
+  manifestOf,
+  optionsOf,
+  type Repair,
+  type Tried,
+} from '../attempt.ts';
 import { derivedManager } from '../field-set.ts';
 import { explainRejection } from '../invalid-apply.ts';
 import { holds, mergedContent } from '../merged-content.ts';
 import { isCustom, mayMiss, missingContainers } from '../missed-content.ts';
-import { maxAttempts, readIfPermitted } from '../same-object.ts';
+import { readIfPermitted } from '../same-object.ts';
 
 export const contentPatch: Repair = {
   name: 'content patch',
@@ -38,7 +48,7 @@ export const contentPatch: Repair = {
     const { request, attempt, result } = tried;
     const isApplied = result !== undefined && !attempt.isProbe;
     const live = isApplied ? result.object : await read(tried);
-    if (live === undefined || uses === maxAttempts) return undefined;
+    if (live === undefined) return undefined;
     const { uid } = attempt.desired.metadata;
     if (uid !== undefined && uid !== live.metadata.uid) return undefined;
 
@@ -47,7 +57,8 @@ export const contentPatch: Repair = {
     if (removed.length === 0 && !clears) return undefined;
     assertExact(write.desired, operations);
     // Only an apply finds conflicts, so it must have seen the very version that is patched.
-    if (!isApplied && live.metadata.resourceVersion !== attempt.lock?.resourceVersion) return startOver(tried, live);
+    if (!isApplied && live.metadata.resourceVersion !== attempt.lock?.resourceVersion)
+      return startOver(tried, live, uses);
 
     // As a replaced value, an outdated resourceVersion gets a 409. A failed test would get a 422.
     const lock = { op: 'replace', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion } as const;
@@ -60,13 +71,18 @@ export const contentPatch: Repair = {
       const patched = await patch(tried, [lock, ...operations], { dryRun: false });
       return { ...asRead(patched), desired: attempt.desired, lock: lockOn(patched), isProbe: false, isPatched: true };
     } catch (error) {
-      if (isServerStatus(error, 409)) return startOver(tried, await read(tried));
+      if (isServerStatus(error, 409)) return startOver(tried, await read(tried), uses);
       throw await explainRejection({ ...tried, error });
     }
   },
 };
 
-async function startOver<T extends KubeObject>({ request }: Tried<T>, live: T | undefined): Promise<Attempt<T>> {
+async function startOver<T extends KubeObject>(
+  { request }: Tried<T>,
+  live: T | undefined,
+  uses: number,
+): Promise<Attempt<T>> {
+  assertAttemptsLeft(request, uses);
   await request.admit?.(live);
   return attemptOn(request, asRead(live), lockOn(live));
 }
