@@ -334,6 +334,15 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         }, Deployment),
     );
 
+    it('changes the strategy to Recreate with a manifest that has rollingUpdate: null', () =>
+      inReconcile(async (ctx) => {
+        const app = new Deployment('recreated').replicas(0).container(new Container('app', 'app:1')).toJSON();
+        await ctx.apply(app);
+        const spec = { ...app.spec, strategy: { type: 'Recreate', rollingUpdate: null } };
+        const stored = await ctx.apply({ ...app, spec } as unknown as typeof app);
+        expect(stored.spec?.strategy).toEqual({ type: 'Recreate' });
+      }, Deployment));
+
     it('does not replace a child that is invalid only with the fields of another manager', () =>
       inReconcile(async (ctx) => {
         const app = new Deployment('with-sidecar').replicas(0).container(new Container('app', 'app:1'));

@@ -17,9 +17,7 @@ import { maxAttempts, readIfPermitted } from '../same-object.ts';
 export const conflictingDefault: Repair = {
   name: 'conflicting default',
   isTriggered: ({ request: { desired, subresource, dryRun }, error }) =>
-    subresource === undefined &&
-    dryRun !== true &&
-    rejectedPaths(error).some((path) => valueAt(asJson(desired), path) === undefined),
+    subresource === undefined && dryRun !== true && rejectedPaths(error).some((path) => isUnset(desired, path)),
 
   async next({ client, request, attempt, error }, uses) {
     const { kind, desired, signal } = request;
@@ -90,7 +88,7 @@ function withLeftDefaults(
   const { managedFields = [] } = live.metadata;
   const left = rejected.filter(
     (path) =>
-      valueAt(asJson(desired), path) === undefined &&
+      isUnset(desired, path) &&
       valueAt(asJson(live), path) !== undefined &&
       !managedFields.some(({ fieldsV1 }) => isOwned(fieldsV1 as FieldSet, path)),
   );
@@ -98,6 +96,12 @@ function withLeftDefaults(
   const claimed = left.map((path) => fieldsAt(path, valueAt(asJson(live), path)));
   const fieldsV1 = [own.fieldsV1 as FieldSet, ...claimed].reduce((all, more) => unionOf(all, more));
   return managedFields.map((entry) => (entry === own ? { ...own, fieldsV1 } : entry));
+}
+
+/** Manifests that were written for `kubectl apply` remove a default with `null`. */
+function isUnset(desired: KubeObject, path: readonly string[]): boolean {
+  const value = valueAt(asJson(desired), path);
+  return value === undefined || value === null;
 }
 
 function isOwned(fields: FieldSet | undefined, path: readonly string[]): boolean {
