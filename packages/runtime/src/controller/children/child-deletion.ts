@@ -41,17 +41,18 @@ export interface Child {
   readonly seen: KubeObject;
 }
 
-/** Deletes `seen` while `isWanted` holds for its current state; otherwise the outcome is `absent`. */
+/** Deletes `seen` while `isWanted` holds for its current state; otherwise the outcome is `spared`. */
 export async function deleteIf(
   { client, writer }: DeletionPorts,
   { kind, seen }: Child,
   isWanted: (object: KubeObject) => boolean,
   options: WriteOptions & DeleteOptions,
-): Promise<DeleteResult<KubeObject>['outcome']> {
+): Promise<DeleteResult<KubeObject>['outcome'] | 'spared'> {
   const key = keyOf(seen);
   const { uid = '' } = seen.metadata;
   let object: KubeObject | undefined = seen;
-  for (let attempt = 1; object?.metadata.uid === uid && isWanted(object); attempt++) {
+  for (let attempt = 1; object?.metadata.uid === uid; attempt++) {
+    if (!isWanted(object)) return 'spared';
     const { resourceVersion = '', deletionTimestamp } = object.metadata;
     if (deletionTimestamp !== undefined) return 'terminating';
     try {

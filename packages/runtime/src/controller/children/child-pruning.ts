@@ -58,8 +58,12 @@ export async function pruneChildren(
   await kept.protect();
   const isDeletable = (live: KubeObject): boolean => isUnwanted(live) && !isKept(live);
   await forEachChild(unwanted.values(), async (child) => {
-    if (kept.stays(child.seen)) await kept.release(child);
-    else if ((await deleteIf(ports, child, isDeletable, write)) !== 'absent') onPruned(child.seen);
+    if (kept.stays(child.seen)) {
+      await kept.release(child);
+      return;
+    }
+    const outcome = await deleteIf(ports, child, isDeletable, write);
+    if (outcome !== 'absent' && outcome !== 'spared') onPruned(child.seen);
   });
 }
 

@@ -102,16 +102,7 @@ export class ChildReplacement {
   async replace(change: RejectedUpdate, write: WriteOptions): Promise<never> {
     const { kind, desired, present, actor, onImmutable, rejection } = change;
     const { owner } = actor;
-    const isBuiltIn = kindOf(kind.apiVersion, kind.kind) !== undefined;
-    const isOurs = (object: KubeObject): boolean => accessTo(object, actor).claim === 'owned' && !isKept(object);
-    if (
-      !isServerStatus(rejection, 422) ||
-      present === undefined ||
-      !isOurs(present) ||
-      // The manifest may be valid only without the fields of other managers, which a replacement would discard.
-      (isBuiltIn && !isImmutable(rejection) && contentManagers(present, actor.spec).length > 0)
-    )
-      throw rejection;
+    if (!isServerStatus(rejection, 422) || present === undefined || !isReplaceable(present, change)) throw rejection;
     await assertAcceptedAsNew(this.#ports.client, { kind, desired, present }, write);
     const key = keyOf(desired);
     const child = `${kind.kind} ${formatKey(key)}`;
@@ -122,7 +113,16 @@ export class ChildReplacement {
     }
     this.#noteReplicas(present);
     const propagationPolicy = onImmutable === 'orphan' ? 'Orphan' : 'Foreground';
-    await deleteIf(this.#ports, { kind, seen: present }, isOurs, { ...write, propagationPolicy });
+    // A deletion whose response was lost has changed the generation too.
+    const isWanted = (object: KubeObject): boolean =>
+      object.metadata.deletionTimestamp !== undefined || isReplaceable(object, change);
+    const outcome = await deleteIf(this.#ports, { kind, seen: present }, isWanted, { ...write, propagationPolicy });
+    if (outcome === 'spared') {
+      this.#last.delete(objectId(desired));
+      this.#replicas.delete(objectId(desired));
+      const message = `${child} has changed since its update was rejected; the next reconcile applies it again`;
+      throw new RequeueError(message, { after: '1s', cause: rejection });
+    }
     throw new RequeueError(`${child} is being replaced, because an immutable field changed`, {
       after: pollInterval,
       cause: rejection,
@@ -153,6 +153,17 @@ export class ChildReplacement {
     evictOldest(this.#last);
     return 0;
   }
+}
+
+/** `object`: the child now, which may have changed since the rejection. */
+function isReplaceable(object: KubeObject, { kind, present, actor, rejection }: RejectedUpdate): boolean {
+  if (accessTo(object, actor).claim !== 'owned' || isKept(object)) return false;
+  if (isImmutable(rejection)) return true;
+  // Any other rejection may not hold for the new spec.
+  if (object.metadata.generation !== present?.metadata.generation) return false;
+  // The manifest may be valid only without the fields of other managers, which a replacement would discard.
+  const isBuiltIn = kindOf(kind.apiVersion, kind.kind) !== undefined;
+  return !isBuiltIn || contentManagers(object, actor.spec).length === 0;
 }
 
 /** An evicted child may be replaced sooner, or get the replica count of its manifest. */
