@@ -343,18 +343,21 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
         expect(stored.spec?.strategy).toEqual({ type: 'Recreate' });
       }, Deployment));
 
-    it('does not replace a child that is invalid only with the fields of another manager', () =>
-      inReconcile(async (ctx) => {
-        const app = new Deployment('with-sidecar').replicas(0).container(new Container('app', 'app:1'));
-        const sidecar = { name: 'debug', image: 'debug', volumeMounts: [{ name: 'cache', mountPath: '/cache' }] };
-        const path = await editedDeployment(ctx, app.volume(Volume.emptyDir('cache')), {
-          op: 'add',
-          path: `${podSpec}/containers/-`,
-          value: sidecar,
-        });
-        await expect(ctx.apply(app, { onImmutable: 'replace' })).rejects.toMatchObject({ code: 422 });
-        expect((await api.get(path))?.metadata).toMatchObject({ generation: 2 });
-      }, Deployment));
+    it.for(['with-sidecar', 'immutable-store'])(
+      'does not replace %s, which is invalid only with the fields of another manager',
+      (name) =>
+        inReconcile(async (ctx) => {
+          const app = new Deployment(name).replicas(0).container(new Container('app', 'app:1'));
+          const sidecar = { name: 'debug', image: 'debug', volumeMounts: [{ name: 'cache', mountPath: '/cache' }] };
+          const path = await editedDeployment(ctx, app.volume(Volume.emptyDir('cache')), {
+            op: 'add',
+            path: `${podSpec}/containers/-`,
+            value: sidecar,
+          });
+          await expect(ctx.apply(app, { onImmutable: 'replace' })).rejects.toMatchObject({ code: 422 });
+          expect((await api.get(path))?.metadata).toMatchObject({ generation: 2 });
+        }, Deployment),
+    );
 
     it("removes and restores the keys of a Secret's stringData, and returns the data of other managers from a skipped apply", () =>
       inReconcile(async (ctx) => {

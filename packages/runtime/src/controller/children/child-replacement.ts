@@ -33,10 +33,12 @@ const maxTracked = 10_000;
 
 /** The messages of Kubernetes for Jobs, pods, storage classes, role bindings, and priority classes. */
 const immutability = /immutable|may not change|updates to .* are forbidden|cannot change|may not be changed/;
+/** Names and values, which may contain the same words. */
+const quoted = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 
 /** Whether the error message says that a field is immutable. The rules of a custom resource may have any message. */
 export function isImmutable(rejection: unknown): boolean {
-  return isServerStatus(rejection, 422) && immutability.test(rejection.message);
+  return isServerStatus(rejection, 422) && immutability.test(rejection.message.replaceAll(quoted, ''));
 }
 
 export interface ChildReplacementPorts {
