@@ -78,10 +78,10 @@ class RuleRun {
     });
   }
 
-  #visitMembers({ properties, additionalProperties, schema }: RuleTree, place: Place): void {
+  #visitMembers({ properties, additionalProperties }: RuleTree, place: Place): void {
     const { value, path } = place;
     if (!isJsonObject(value)) return;
-    const old = isJsonObject(place.old) && schema['x-kubernetes-map-type'] !== 'atomic' ? place.old : undefined;
+    const old = isJsonObject(place.old) ? place.old : undefined;
     for (const [name, member] of Object.entries(value)) {
       const known = properties.get(name);
       const tree = known ?? additionalProperties;
