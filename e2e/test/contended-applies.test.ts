@@ -1,6 +1,6 @@
 /**
- * Another client writes between the requests of an apply that needs a repair, as a workload's controller does all the time. Such an apply
- * must never fail with 422: that delays the next reconcile by 5 minutes, and `onImmutable` deletes the child.
+ * Another client writes between the requests of an apply that needs a repair, as a workload's controller does all the time. A valid manifest
+ * must not fail with 422: that delays the next reconcile by 5 minutes, and `onImmutable` deletes the child.
  */
 import { randomUUID } from 'node:crypto';
 import { Container, Deployment } from '@k8sop/builders';
@@ -12,6 +12,7 @@ import type { KubeClient } from '../../packages/runtime/src/client/kube-client.t
 import { KubeconfigAuth } from '../../packages/runtime/src/client/kubeconfig-auth.ts';
 import { systemClock } from '../../packages/runtime/src/clock.ts';
 import type { KubeObject } from '../../packages/runtime/src/object/kube-object.ts';
+import type { ResourceKind } from '../../packages/runtime/src/object/resource-kind.ts';
 import { ConsistentWriter } from '../../packages/runtime/src/write/consistent-writer.ts';
 import { OwnWrites } from '../../packages/runtime/src/write/own-writes.ts';
 import { TestCluster } from '../../packages/operator/test/test-cluster.ts';
@@ -29,7 +30,16 @@ const Crd = {
 };
 const headers = { type: 'object', additionalProperties: { type: 'string' } };
 const hosts = { type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'string' } };
-const openAPIV3Schema = { type: 'object', properties: { spec: { type: 'object', properties: { headers, hosts } } } };
+const issuerKind = { type: 'string', default: 'Issuer', 'x-kubernetes-validations': [{ rule: 'self == oldSelf' }] };
+const issuer = {
+  type: 'object',
+  'x-kubernetes-map-type': 'atomic',
+  properties: { name: { type: 'string' }, kind: issuerKind },
+};
+const openAPIV3Schema = {
+  type: 'object',
+  properties: { spec: { type: 'object', properties: { headers, hosts, issuer } } },
+};
 const crd = {
   apiVersion: Crd.apiVersion,
   kind: Crd.kind,
@@ -41,6 +51,14 @@ const crd = {
     versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
   },
 };
+
+interface Change {
+  readonly kind: ResourceKind;
+  readonly from: unknown;
+  readonly to: unknown;
+  /** The field of the spec that changes. */
+  readonly field: string;
+}
 
 const pods = new Deployment('app').replicas(0).container(new Container('app', 'app:1'));
 const changes = [
@@ -90,7 +108,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
   afterAll(() => resources.disposeAsync(), 60_000);
 
   /** Applies the change to a new child. Returns the stored field, or the status code of the error. */
-  async function outcomeOf({ kind, from, to, field }: (typeof changes)[number], schedule: Schedule): Promise<unknown> {
+  async function outcomeOf({ kind, from, to, field }: Change, schedule: Schedule): Promise<unknown> {
     const key = { namespace: 'default', name: `contended-${randomUUID()}` };
     const manifest = (spec: unknown) => ({ apiVersion: kind.apiVersion, kind: kind.kind, metadata: key, spec });
     await client.apply(kind, manifest(from), options);
@@ -117,6 +135,13 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
     it.for(verbs)('is written, or fails with 409, if another client writes before each %s', async (chosen) => {
       expect(await outcomeOf(change, (verb) => verb === chosen)).toBeOneOf([wanted, 409]);
     });
+  });
+
+  it('does not repeat a repair that has no effect, for a field inside an atomic map', async () => {
+    const from = { issuer: { name: 'a', kind: 'ClusterIssuer' } };
+    const never = vi.fn<Schedule>(() => false);
+    expect(await outcomeOf({ kind: Route, from, to: { issuer: { name: 'a' } }, field: 'issuer' }, never)).toBe(422);
+    expect(never.mock.calls.filter(([verb]) => verb === 'jsonPatch').length).toBeLessThan(2);
   });
 });
 

@@ -24,11 +24,9 @@ export const conflictingDefault: Repair = {
     if (uses === maxAttempts) return undefined;
     const live = await readIfPermitted(client, { kind, key: keyOf(desired), signal, isWatched: false });
     if (live === undefined || live.metadata.uid !== (attempt.live ?? live).metadata.uid) return undefined;
-    const managedFields = withLeftDefaults(live, {
-      desired,
-      rejected: rejectedPaths(error),
-      own: applyEntry(live, request),
-    });
+    const claimOn = (object: KubeObject): readonly ManagedFieldsEntry[] | undefined =>
+      withLeftDefaults(object, { desired, rejected: rejectedPaths(error), own: applyEntry(object, request) });
+    const managedFields = claimOn(live);
     if (managedFields === undefined) return undefined;
 
     const claimed = await writeEntries(client, request, live, managedFields);
@@ -38,6 +36,8 @@ export const conflictingDefault: Repair = {
       return attemptOn(request, asRead(live), attempt.lock);
     }
     await request.admit?.(claimed);
+    // The server records no owner for a field inside an atomic map.
+    if (claimOn(claimed) !== undefined) return undefined;
     // The last retry after an outdated read has only the UID as its precondition, and no further retry would follow.
     const isLastRetry = attempt.lock !== undefined && attempt.lock.resourceVersion === undefined;
     return attemptOn(request, asRead(claimed), isLastRetry ? attempt.lock : lockOn(claimed));
