@@ -147,7 +147,8 @@ export class ApiClient implements AsyncDisposable {
   }
 
   #connect(): Agent {
-    return new Agent({ connect: { ca: this.#access.ca }, allowH2: false, connections: 64 }); // a thousand concurrent handshakes time out
+    // The embedded server shares the test's event loop, so the last of many concurrent handshakes takes seconds.
+    return new Agent({ connect: { ca: this.#access.ca, timeout: waitLimitMs }, allowH2: false, connections: 64 });
   }
 
   async *#watch(path: string, signal: AbortSignal): AsyncGenerator<ReadonlyMap<string, Thing>> {
