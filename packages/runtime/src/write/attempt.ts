@@ -1,5 +1,5 @@
 /** One request of an apply, and the interface of the repairs that lead from one to the next. */
-import type { ApplyOptions, KubeClient, WriteResult } from '../client/kube-client.ts';
+import type { ApplyOptions, JsonPatchOperation, KubeClient, WriteResult } from '../client/kube-client.ts';
 import { StatusError } from '../client/status-error.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { fenceAnnotation } from './desired-match.ts';
@@ -64,6 +64,15 @@ export function lockOn(live: KubeObject | undefined): Lock {
   if (live === undefined) return mustNotExist;
   const { uid, resourceVersion } = live.metadata;
   return { ...(uid === undefined ? {} : { uid }), ...(resourceVersion === undefined ? {} : { resourceVersion }) };
+}
+
+/** Writes the `managedFields` of `metadata`. As a replaced value, an outdated resourceVersion gets a 409; a failed test would get a 422. */
+export function entriesPatch(metadata: KubeObject['metadata']): readonly JsonPatchOperation[] {
+  return [
+    { op: 'test', path: '/metadata/uid', value: metadata.uid },
+    { op: 'replace', path: '/metadata/resourceVersion', value: metadata.resourceVersion },
+    { op: 'replace', path: '/metadata/managedFields', value: metadata.managedFields },
+  ];
 }
 
 /** What a response of the API server shows. */

@@ -20,7 +20,7 @@ import type { Clock } from '../clock.ts';
 import { isRuntimeError } from '../errors.ts';
 import { asJson, type JsonObject, type KubeObject, type ManagedFieldsEntry } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
-import { type Attempt, manifestOf, optionsOf, type WriteClient } from './attempt.ts';
+import { type Attempt, entriesPatch, manifestOf, optionsOf, type WriteClient } from './attempt.ts';
 import { derivedManager, fitsVersion, patchEntries } from './field-set.ts';
 import { mergedContent } from './merged-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
@@ -111,12 +111,7 @@ async function writeEntries<T extends KubeObject>(
   request: ApplyRequest<T>,
   wanted: T,
 ): Promise<T> {
-  const { uid, resourceVersion, managedFields } = wanted.metadata;
-  const operations = [
-    { op: 'test', path: '/metadata/uid', value: uid },
-    { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion },
-    { op: 'replace', path: '/metadata/managedFields', value: managedFields },
-  ] as const;
+  const operations = entriesPatch(wanted.metadata);
   const { subresource: _, ...ofMainResource } = optionsOf(request);
   const options = { ...ofMainResource, fieldManager: derivedManager(request.fieldManager, 'apply'), retry: false };
   return (await client.jsonPatch(request.kind, keyOf(wanted), operations, options)).object;

@@ -9,7 +9,16 @@ import { isDenied, isServerStatus } from '../../client/status-error.ts';
 import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonValue, type KubeObject, type ManagedFieldsEntry } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
-import { asRead, assertAttemptsLeft, attemptOn, lockOn, optionsOf, type Repair, type WriteClient } from '../attempt.ts';
+import {
+  asRead,
+  assertAttemptsLeft,
+  attemptOn,
+  entriesPatch,
+  lockOn,
+  optionsOf,
+  type Repair,
+  type WriteClient,
+} from '../attempt.ts';
 import { applyEntry, type FieldSet, unionOf } from '../field-set.ts';
 import type { ApplyRequest } from '../object-writer.ts';
 import { maxAttempts, readIfPermitted } from '../same-object.ts';
@@ -51,12 +60,7 @@ async function writeEntries<T extends KubeObject>(
   live: T,
   managedFields: readonly ManagedFieldsEntry[],
 ): Promise<T | 'outdated' | 'rejected'> {
-  // As a replaced value, an outdated resourceVersion gets a 409. A failed test would get a 422.
-  const operations = [
-    { op: 'test', path: '/metadata/uid', value: live.metadata.uid },
-    { op: 'replace', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
-    { op: 'replace', path: '/metadata/managedFields', value: managedFields },
-  ] as const;
+  const operations = entriesPatch({ ...live.metadata, managedFields });
   try {
     return (await client.jsonPatch(request.kind, keyOf(live), operations, optionsOf(request))).object;
   } catch (error) {
