@@ -63,8 +63,15 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       expect(events['apply of spec']).toBeGreaterThan(10);
     });
 
-    /** The distinct objects that the conversion webhook receives during `work`, in order. */
-    const callsDuring = async (site: SiteCluster, work: () => Promise<unknown>): Promise<Call[]> => {
+    /** kube-apiserver first tries a write on the object in its watch cache, and converts an outdated one too. */
+    const untilCached = async (path: string): Promise<void> => {
+      const live = await server.api.get(path);
+      await server.api.get(`${path}?resourceVersion=${live?.metadata.resourceVersion}`);
+    };
+
+    /** The distinct objects that the conversion webhook receives during `work`, a write to `name` in v2, in order. */
+    const callsDuring = async (site: SiteCluster, name: string, work: () => Promise<unknown>): Promise<Call[]> => {
+      await untilCached(`${site.path(2)}/${name}`);
       const calls = new Map<string, Call>();
       site.onConversion = (object, to) => {
         const { resourceVersion, uid, managedFields } = object.metadata ?? {};
@@ -72,8 +79,8 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
           step: `${object.apiVersion} → ${to}`.replaceAll(`${site.group}/`, ''),
           spec: object.spec,
           marks: object.metadata ? marksOf(object).size : 0,
-          metadata: Object.entries({ resourceVersion, uid, managedFields }).flatMap(([name, value]) =>
-            value ? name : [],
+          metadata: Object.entries({ resourceVersion, uid, managedFields }).flatMap(([field, value]) =>
+            value ? field : [],
           ),
         };
         calls.set(stringify(call), call);
@@ -88,7 +95,7 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       it('converts the merged object, the pruned copy, and the paths that it kept', async () => {
         await apply(1, 'trace', 'git', { domain: 'a' });
         await apply(2, 'trace', 'team', { tier: 'gold', public: true });
-        const calls = await callsDuring(cluster, () => apply(2, 'trace', 'team', { tier: 'gold' }));
+        const calls = await callsDuring(cluster, 'trace', () => apply(2, 'trace', 'team', { tier: 'gold' }));
         expect(calls.filter(isOfFieldManager)).toEqual([
           { step: 'v2 → v1', spec: { host: 'a', tier: 'gold', public: true }, marks: 0, metadata: all },
           { step: 'v2 → v1', spec: { tier: 'gold' }, marks: 0, metadata: all },
@@ -102,10 +109,10 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
         await write('a', '')();
         const toStorage = { step: 'v2 → v1', spec: { host: 'a', note: 'b' }, marks: 0 };
         const fromStorage = { step: 'v1 → v2', spec: { domain: 'a', note: 'b' } };
-        expect(await callsDuring(cluster, write('b', '&dryRun=All'))).toContainEqual(
+        expect(await callsDuring(cluster, 'storage', write('b', '&dryRun=All'))).toContainEqual(
           expect.objectContaining({ ...fromStorage, metadata: all }),
         );
-        expect(await callsDuring(cluster, write('b', ''))).toContainEqual({
+        expect(await callsDuring(cluster, 'storage', write('b', ''))).toContainEqual({
           ...toStorage,
           metadata: ['uid', 'managedFields'],
         });
@@ -114,7 +121,7 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       it('prunes uid and managedFields together with the resourceVersion', async () => {
         await apply(1, 'stripped', 'git', { domain: 'a' });
         await apply(2, 'stripped', 'team', { tier: 'gold', public: true }, '', { team: 'yes' });
-        const calls = await callsDuring(cluster, () => apply(2, 'stripped', 'team', { tier: 'gold' }));
+        const calls = await callsDuring(cluster, 'stripped', () => apply(2, 'stripped', 'team', { tier: 'gold' }));
         expect(calls).toContainEqual({ step: 'v2 → v1', spec: { tier: 'gold' }, marks: 0, metadata: [] });
         expect(await specOf(2, 'stripped')).toEqual({ host: 'a', tier: 'gold' });
       });
@@ -125,7 +132,7 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
         await history.write(writeOf('apply', 'git', 1, {}));
         await history.write(writeOf('update', 'editor', 3, { 'spec/cdn': true }));
         await history.write(writeOf('apply', 'team', 2, { 'spec/tier': 'a' }));
-        const calls = await callsDuring(threeVersions, () => history.write(writeOf('apply', 'team', 2, {})));
+        const calls = await callsDuring(threeVersions, 'through', () => history.write(writeOf('apply', 'team', 2, {})));
         const steps = new Set(calls.filter(isOfFieldManager).map(({ step }) => step));
         expect(steps).toEqual(new Set(['v2 → v1', 'v1 → v2', 'v2 → v3', 'v3 → v2']));
       });
