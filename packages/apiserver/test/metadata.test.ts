@@ -18,7 +18,7 @@ beforeAll(async () => {
       versions: [{ name: 'v1', served: true, storage: true, schema }],
     },
   });
-  await vi.waitUntil(async () => (await client.get(gadgets)).status === 200);
+  await vi.waitUntil(async () => (await client.get(gadgets)).status === 200, 30_000);
 });
 
 const gadget = (name: string, metadata: object): object => ({

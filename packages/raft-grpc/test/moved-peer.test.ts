@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { PeerDiscovery } from '@k8sop/raft-core';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { NodeAddress } from '../src/peer-addresses.ts';
 import { freePorts } from './free-ports.ts';
 import { type AddressBook, linked, TestNode } from './node.ts';
@@ -164,5 +164,5 @@ it.each([
   await using a = await TestNode.start(1, book, { knownAddresses });
   await using b = await TestNode.start(2, book);
   a.transport.setPeers([b.id]);
-  await vi.waitFor(() => expect(a.connected).toMatchObject([{ id: b.id }]));
+  await expect.poll(() => a.connected).toMatchObject([{ id: b.id }]);
 });

@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { AddressFile } from './address-file.ts';
 
 const peer = { id: 2, host: '10.0.0.2', port: 8080 };
@@ -13,7 +13,7 @@ it('keeps the addresses that were written last', async () => {
   const file = new AddressFile(directory);
   expect(await file.read()).toEqual([]);
   for (const port of [1, 2, 3]) file.write([{ ...peer, port }]);
-  await vi.waitFor(async () => expect(await new AddressFile(directory).read()).toEqual([{ ...peer, port: 3 }]));
+  await expect.poll(() => new AddressFile(directory).read()).toEqual([{ ...peer, port: 3 }]);
   expect(await readdir(join(directory, 'scratch'))).toEqual(['addresses.json']);
 });
 
