@@ -2,6 +2,8 @@
  * Where the processes of an experiment find the packages: in their sources or built, as the process that starts them. Vitest uses
  * sources; `npm test` has built the packages before, and built ones start in half the time.
  */
+import { join } from 'node:path';
+
 const condition = '--conditions=@k8sop/source';
 const { VITEST, K8SOP_TEST_BUILT } = process.env;
 
@@ -10,3 +12,9 @@ const usesSources: boolean =
 
 /** Arguments of node that come before the program. */
 export const nodeArguments: readonly string[] = usesSources ? [condition] : [];
+
+/** Arguments of node that run the command `k8sop`. */
+export const k8sopArguments: readonly string[] = [
+  ...nodeArguments,
+  join(import.meta.dirname, '../../packages/cli/src/bin/k8sop.ts'),
+];

@@ -1,9 +1,10 @@
-/** A user's project and shell, in which `npx k8sop` runs the sources. As for a user, `k8sop` is not on the `PATH`. */
+/** A user's project and shell, in which `npx k8sop` runs this checkout. As for a user, `k8sop` is not on the `PATH`. */
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { limitSeconds, run } from '../cluster/shell.ts';
 import { usePrograms } from './kubernetes-programs.ts';
+import { nodeArguments } from './package-sources.ts';
 
 const root = join(import.meta.dirname, '../..');
 const packageOfCommand = { k8sop: 'cli', 'k8sop-manifests': 'builders' };
@@ -27,7 +28,7 @@ export class UserProject implements AsyncDisposable {
     await writeFile(join(folder, 'kubeconfig'), kubeconfig, { mode: 0o600 });
     for (const [command, name] of Object.entries(packageOfCommand)) {
       const source = join(root, `packages/${name}/src/bin/${command}.ts`);
-      const script = `#!/bin/sh\nexec '${process.execPath}' --conditions=@k8sop/source '${source}' "$@"\n`;
+      const script = `#!/bin/sh\nexec '${process.execPath}' ${nodeArguments.join(' ')} '${source}' "$@"\n`;
       await writeFile(join(folder, 'node_modules/.bin', command), script, { mode: 0o755 });
     }
     return new UserProject(folder);

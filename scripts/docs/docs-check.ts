@@ -9,11 +9,13 @@
  *
  * Each figure in the README's section "Figures" must also stand in docs/performance.md.
  *
+ * The blocks run on the built packages, or on their sources if this program runs with `--conditions=@k8sop/source`.
  * Exit 0 when all hold, 1 with one line per problem. Writes only below ignored `.docs/` folders, which it removes.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { nodeArguments } from '../../e2e/harness/package-sources.ts';
 import { anchors, type CodeBlock, codeBlocks, links } from './markdown.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -113,7 +115,7 @@ function typecheck(): void {
 }
 
 function execute({ at, path }: Snippet): void {
-  const run = spawnSync(process.execPath, ['--conditions=@k8sop/source', path], {
+  const run = spawnSync(process.execPath, [...nodeArguments, path], {
     cwd: root,
     env: { ...process.env, NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/compile') }, // shared with the tests
     encoding: 'utf8',

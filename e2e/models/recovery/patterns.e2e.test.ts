@@ -8,7 +8,7 @@ import { nodeArguments } from '../../harness/package-sources.ts';
 const program = fileURLToPath(new URL('./main.ts', import.meta.url));
 
 // Invariant `samples-recover`.
-it.each([
+it.concurrent.each([
   ['patterns.md', 6],
   ['run-time-kinds.md', 4],
 ])(

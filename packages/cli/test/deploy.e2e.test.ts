@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ApiServerOptions, startApiServer } from '@k8sop/apiserver';
 import { describe, expect, it, vi } from 'vitest';
+import { k8sopArguments } from '../../../e2e/harness/package-sources.ts';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 
-const k8sop = [process.execPath, '--conditions=@k8sop/source', join(import.meta.dirname, '../src/bin/k8sop.ts')];
+const k8sop = [process.execPath, ...k8sopArguments];
 const module = join(import.meta.dirname, 'fixtures/shop-operator.ts');
 const shop = JSON.stringify({ apiVersion: 'shop.example.com/v1', kind: 'Shop', metadata: { name: 'main' }, spec: {} });
 vi.setConfig({ testTimeout: 300_000 }); // the tests share the machine, and each starts up to ten processes

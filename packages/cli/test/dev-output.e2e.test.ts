@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { k8sopArguments } from '../../../e2e/harness/package-sources.ts';
 import { freePorts } from '../../raft-grpc/test/free-ports.ts';
 import { DevSession } from './dev-session.ts';
 import { checkout } from './empty-project.ts';
@@ -54,8 +55,7 @@ async function attachDebugger(port: number): Promise<string> {
 it('shows admissions, masked values, type errors, removed samples and a loop, and keeps the port of the debugger', async () => {
   const folder = await createProject();
   const [port = 0] = await freePorts(1);
-  const k8sop = ['--conditions=@k8sop/source', join(checkout, 'packages/cli/src/bin/k8sop.ts')];
-  await using dev = new DevSession(folder, k8sop, `--inspect=${port}`);
+  await using dev = new DevSession(folder, k8sopArguments, `--inspect=${port}`);
   await dev.prints(/default\/shop CREATE of Site allowed by \/validate\/sites\.example\.com/);
   await dev.prints(/default\/shop reconciled in \d+ ms, because it was created\n {2}Deployment shop +created/);
   expect(await attachDebugger(port)).toContain('operate src/operator.ts');
@@ -89,10 +89,7 @@ it.each(['throw new Error("no IMAGE")', 'process.exit(1)'])(
   async (code) => {
     const folder = await createProject();
     await writeFile(join(folder, 'k8sop.config.ts'), code);
-    await using dev = new DevSession(folder, [
-      '--conditions=@k8sop/source',
-      join(checkout, 'packages/cli/src/bin/k8sop.ts'),
-    ]);
+    await using dev = new DevSession(folder, k8sopArguments);
     await dev.prints(/default\/shop reconciled/);
     expect(dev.output).toContain('cannot check whether the variables of the configuration are set');
   },

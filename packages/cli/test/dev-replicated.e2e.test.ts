@@ -3,7 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { checkout, run } from './empty-project.ts';
+import { k8sopArguments } from '../../../e2e/harness/package-sources.ts';
+import { run } from './empty-project.ts';
 
 it('gives the operator ctx.replicated', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'k8sop-dev-'));
@@ -12,8 +13,8 @@ it('gives the operator ctx.replicated', async () => {
     join(folder, 'shop.yaml'),
     '{ apiVersion: shop.example.com/v1, kind: Shop, metadata: { name: a }, spec: {} }',
   );
-  const k8sop = ['--conditions=@k8sop/source', join(checkout, 'packages/cli/src/bin/k8sop.ts')];
   const operator = join(import.meta.dirname, 'fixtures/replicated-operator.ts');
-  const outcome = await run(folder, process.execPath, ...k8sop, 'dev', operator, '--once', '--samples', 'shop.yaml');
+  const dev = ['dev', operator, '--once', '--samples', 'shop.yaml'];
+  const outcome = await run(folder, process.execPath, ...k8sopArguments, ...dev);
   expect(outcome).toMatchObject({ code: 0, stdout: expect.stringContaining('default/a reconciled') });
 }, 120_000);

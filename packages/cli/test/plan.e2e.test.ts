@@ -10,10 +10,10 @@ import { join } from 'node:path';
 import { ConfigMap, Namespace, Secret, StatefulSet } from '@k8sop/builders';
 import { type OperatorTest, type Plan, testOperator } from '@k8sop/operator/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { k8sopArguments } from '../../../e2e/harness/package-sources.ts';
 import { runCommand } from '../src/commands/run-command.ts';
 import { Database, databaseOperator } from './fixtures/database-operator.ts';
 
-const command = join(import.meta.dirname, '../src/bin/k8sop.ts');
 const database = join(import.meta.dirname, 'fixtures/database-operator.ts');
 const blockedCalls = join(import.meta.dirname, 'fixtures/blocked-calls-operator.ts');
 const password = 'correct horse battery';
@@ -29,11 +29,8 @@ interface Result {
 function start(...args: string[]): { readonly child: ChildProcess; readonly ended: Promise<Result> } {
   const ended = Promise.withResolvers<Result>();
   const env = { ...process.env, KUBECONFIG: join(folder, 'kubeconfig'), SHELL_SECRET: 'x', IMAGE: 'of-the-shell' };
-  const child = execFile(
-    process.execPath,
-    ['--conditions=@k8sop/source', command, 'plan', ...args],
-    { env, cwd: folder },
-    (_, out, err) => ended.resolve({ code: child.exitCode, out, err }),
+  const child = execFile(process.execPath, [...k8sopArguments, 'plan', ...args], { env, cwd: folder }, (_, out, err) =>
+    ended.resolve({ code: child.exitCode, out, err }),
   );
   return { child, ended: ended.promise };
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, describe, expect, it } from 'vitest';
+import { k8sopArguments } from '../../../e2e/harness/package-sources.ts';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { checkout, type Outcome, run } from './empty-project.ts';
 
@@ -16,8 +17,7 @@ const write = async (name: string, text: string): Promise<string> => {
   await writeFile(join(folder, name), text);
   return join(folder, name);
 };
-const k8sop = (...args: string[]): Promise<Outcome> =>
-  run(folder, process.execPath, '--conditions=@k8sop/source', join(checkout, 'packages/cli/src/bin/k8sop.ts'), ...args);
+const k8sop = (...args: string[]): Promise<Outcome> => run(folder, process.execPath, ...k8sopArguments, ...args);
 
 const operator = await write(
   'operator.mjs',
