@@ -18,5 +18,5 @@ it.concurrent.each([7, 8, 23, 26, 27, 87, 138, 259, 269, 301])(
   async (seed) => {
     expect(await runHistory(generateHistory(seed), cluster)).toBeUndefined();
   },
-  180_000,
+  400_000, // a history that seems to fail runs again with longer waits
 );

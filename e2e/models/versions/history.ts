@@ -81,6 +81,7 @@ export class History {
     const exclusion = exclusionOf({ write, before, after });
     if (exclusion !== undefined) return this.#count(`excluded: ${exclusion}`);
 
+    await this.#cluster.untilCached(version, this.#seen.get(version));
     this.#cluster.validated.delete(this.#name);
     const { status, body } = await this.#send(write, fields, '&force=true');
     if (status >= 400) {

@@ -15,7 +15,7 @@ import { crdOf, webhookConfigurations } from '../../../packages/operator/src/web
 import { WebhookListener } from '../../../packages/operator/src/webhooks/server/webhook-listener.ts';
 import type { DefinedKind } from '../../../packages/operator/src/webhooks/defined-kind.ts';
 import type { Reply, Route } from '../../../packages/operator/src/webhooks/webhook-route.ts';
-import { type ApiAccess, ApiClient } from '../../../packages/operator/test/api-client.ts';
+import { type ApiAccess, ApiClient, type Thing } from '../../../packages/operator/test/api-client.ts';
 import { type Deployment, kindOf, pick, type Release, type VersionNumber } from './releases.ts';
 
 export interface Server extends AsyncDisposable {
@@ -83,6 +83,16 @@ export class SiteCluster implements AsyncDisposable {
 
   path(version: number): string {
     return `/apis/${this.group}/v${version}/namespaces/default/sites`;
+  }
+
+  /**
+   * kube-apiserver first tries a write on the object in the watch cache of its version. If that object is outdated, the webhooks
+   * also see an attempt that is never stored. A read at a resourceVersion waits for the cache.
+   */
+  async untilCached(version: number, object: Thing | undefined): Promise<void> {
+    if (object === undefined) return;
+    const { name, resourceVersion } = object.metadata;
+    await this.api.send('GET', `${this.path(version)}/${name}?resourceVersion=${resourceVersion}`);
   }
 
   /** Resolves when the API server uses the new CRD, and `migrate` has run if the deployment has that step. */

@@ -63,15 +63,9 @@ export function describeVersions(title: string, open: () => Promise<Server>): vo
       expect(events['apply of spec']).toBeGreaterThan(10);
     });
 
-    /** kube-apiserver first tries a write on the object in its watch cache, and converts an outdated one too. */
-    const untilCached = async (path: string): Promise<void> => {
-      const live = await server.api.get(path);
-      await server.api.get(`${path}?resourceVersion=${live?.metadata.resourceVersion}`);
-    };
-
     /** The distinct objects that the conversion webhook receives during `work`, a write to `name` in v2, in order. */
     const callsDuring = async (site: SiteCluster, name: string, work: () => Promise<unknown>): Promise<Call[]> => {
-      await untilCached(`${site.path(2)}/${name}`);
+      await site.untilCached(2, await site.api.get(`${site.path(2)}/${name}`));
       const calls = new Map<string, Call>();
       site.onConversion = (object, to) => {
         const { resourceVersion, uid, managedFields } = object.metadata ?? {};

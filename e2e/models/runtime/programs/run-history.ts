@@ -54,7 +54,7 @@ export async function runHistory(
 ): Promise<Violation | undefined> {
   const violation = await new Run(history, cluster, logger, 1).run();
   const isCertain = violation === undefined || !cluster.isReal || violation.invariant === 'successor';
-  return isCertain ? violation : new Run(history, cluster, logger, 8).run();
+  return isCertain ? violation : new Run(history, cluster, logger, 24).run();
 }
 
 class Run {
