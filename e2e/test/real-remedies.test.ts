@@ -45,7 +45,7 @@ describe('the printed command', { timeout: 180_000 }, () => {
 
   it.each(['edit', 'patch'])('kubectl %s ends the deletion of an object whose conversion fails', async (verb) => {
     const replicas = await site.deploy(databaseOperator(Database).onDelete(async () => {}));
-    await create(database(verb, '13Gi'));
+    await vi.waitFor(() => create(database(verb, '13Gi')), 60_000); // discovery lists a new CRD a moment later
     await project.paste(`kubectl delete databases.v1.example.com ${verb} --wait=false`);
     const remedy = await remedyOf(replicas, new RegExp(`kubectl ${verb} [^;]+`));
     await project.paste(`KUBE_EDITOR='sed -i s/13Gi/14Gi/' ${remedy}`);

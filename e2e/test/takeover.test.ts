@@ -99,10 +99,11 @@ it('replaces an operator and gives way to it again, with no pod template changed
     'kubectl create namespace cache-system',
     `kubectl apply -f '${fixtures}/crd.yaml'`,
     'kubectl label crd --all team=cache --field-manager=argocd-controller',
-    'kubectl wait --for condition=Established crd --all',
     'kubectl create deployment cache-manager --namespace cache-system --image manager:1',
   ];
   await run(install.join('\n'));
+  // `kubectl wait` fails while the conditions of a new CRD are null.
+  await vi.waitFor(() => run('kubectl get caches'), 60_000);
   await api.create(configurations, validation);
   const [pod = ''] = (await api.until(`${system}/pods`, ({ size }) => size === 1)).keys();
   await using predecessor = startPredecessor(api, pod);

@@ -240,6 +240,15 @@ for (const { server, title } of servers) {
       vi.stubEnv('NODE_ENV', 'production'); // keeps serving after the signal
       await site.deploy(storesV2, 2);
       vi.stubEnv('NODE_ENV', 'test');
+      // The first deploy adds the mutating webhook, whose caBundle takes effect asynchronously.
+      const gold = {
+        apiVersion: 'example.com/v2',
+        kind: 'Database',
+        metadata: { name: 'probe', labels: { tier: 'gold' } },
+        spec: { storage: { size: 1 } },
+      };
+      const defaulted = () => admin.create(`${v2}?dryRun=All`, gold);
+      await eventually(() => expect(defaulted()).resolves.toMatchObject({ spec: { storage: { class: 'fast' } } }));
       expect(await underLoad(() => site.deploy(storesV2, 2))).toEqual([]);
     });
 
