@@ -29,6 +29,7 @@ jobs:
           - sim -- recovery
           - sim -- papers
           - mutants
+          - test:starts
           - test:versions
     steps:
       - uses: actions/checkout@v7

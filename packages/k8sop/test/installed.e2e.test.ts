@@ -329,7 +329,7 @@ describe('the installed package k8sop', () => {
     afterAll(() => started[Symbol.asyncDispose]());
 
     it('leads from the packed file to an operator that runs', async () => {
-      // `git-install.e2e.test.ts` runs the first command, which needs a clone.
+      // `e2e/starts/git-install.test.ts` runs the first command, which needs a clone.
       const [create = '', ...commands] = (await quickStart()).split('\n');
       expect(commands.at(-1)).toBe('npm run dev');
       const fromFile = create.replace('npm run new --', `npx --yes ./${packed} new`);

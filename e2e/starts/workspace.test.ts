@@ -2,7 +2,7 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { checkout, EmptyProject, mustRun, pnpm } from '../../cli/test/empty-project.ts';
+import { checkout, EmptyProject, mustRun, pnpm } from '../../packages/cli/test/empty-project.ts';
 
 const small = '@k8sop/discovery-dns';
 const folder = 'packages/discovery-dns';

@@ -5,12 +5,12 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { checkout, EmptyProject, mustRun, pnpm } from '../../cli/test/empty-project.ts';
-import { compile, expectedCheck, quickStart } from './new-operator.ts';
+import { checkout, EmptyProject, mustRun, pnpm } from '../../packages/cli/test/empty-project.ts';
+import { compile, expectedCheck, quickStart } from '../../packages/k8sop/test/new-operator.ts';
 
 /** `installed.e2e.test.ts` tests the package in depth. This shows that a build from git has the modules, commands and template. */
 async function useInstalled(project: EmptyProject): Promise<string> {
-  await project.copy(join(import.meta.dirname, 'project'));
+  await project.copy(join(checkout, 'packages/k8sop/test/project'));
   await mustRun(project.folder, process.execPath, 'check.ts');
   await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator');
   const folder = join(project.folder, 'my-operator'); // it finds the package in the folder above
