@@ -72,13 +72,6 @@ describe('injected faults', () => {
     api.inject({ verb: 'get' }, { slow: { bytes: 100, everyMs: 1 }, times: 1 });
     expect((await client.get(`${path}/s`)).body.data.text).toHaveLength(500);
   });
-
-  it('delays the handling of a request', async () => {
-    api.inject({ verb: 'list' }, { delayMs: 30, times: 1 });
-    const startedMs = performance.now();
-    await client.get(path);
-    expect(performance.now() - startedMs).toBeGreaterThanOrEqual(25);
-  });
 });
 
 describe('history', () => {
@@ -211,6 +204,16 @@ describe('time', () => {
     clock = manualClock();
     api = await startApiServer({ clock, random: 42 });
     client = new ApiClient(api);
+  });
+
+  it('delays the handling of a request', async () => {
+    const fault = api.inject({ verb: 'create', resource: 'configmaps' }, { delayMs: 3_000, times: 1 });
+    const created = client.create(path, configMap('late'));
+    await expect.poll(() => fault.hits).toBe(1);
+    await clock.advance(2_999);
+    expect((await client.get(`${path}/late`)).status).toBe(404);
+    await clock.advance(1);
+    expect((await created).status).toBe(201);
   });
 
   it('stamps objects with the manual clock and seeded names', async () => {

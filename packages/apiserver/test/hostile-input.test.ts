@@ -121,10 +121,9 @@ describe('patterns that make other engines backtrack', () => {
       metadata: { name: 'one' },
       spec: { code: text },
     });
-    const started = performance.now();
+    // A backtracking matcher needs 2^60 steps for this value.
     const wrong = await client.create('/apis/example.com/v1/namespaces/default/pits', pit(`${'a'.repeat(60)}!`));
     const right = await client.create('/apis/example.com/v1/namespaces/default/pits', pit('a'.repeat(90)));
-    expect(performance.now() - started).toBeLessThan(20_000);
     expect([wrong.status, wrong.body.message]).toEqual([422, expect.stringContaining("should match '^(a+)+$'")]);
     expect([right.status, right.body.message]).toEqual([422, expect.stringContaining('no match')]);
   });

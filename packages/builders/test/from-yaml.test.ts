@@ -570,13 +570,13 @@ describe('large input', () => {
     expect(spec).toEqual({ a: ['b c', { d: 'e f' }, 'g h'], i: "'j\nk\n", l: 'm n' });
   });
 
-  // In quadratic time, each of these takes a minute or more.
+  // In quadratic time, each of these takes four minutes or more, which exceeds the test's timeout.
   it.each([
     ['aliases', '*a'],
     ['strings with unindented lines', "'two\n  words'"],
-  ])('reads 15,000 %s', { timeout: 20_000 }, async (_, value) => {
-    const spec = await specOf(`  a: &a two words\n${lines(15_000, (index) => `k${index}: ${value}`)}`);
-    expect(Object.values(spec)).toEqual(Array(15_001).fill('two words'));
+  ])('reads 30,000 %s', async (_, value) => {
+    const spec = await specOf(`  a: &a two words\n${lines(30_000, (index) => `k${index}: ${value}`)}`);
+    expect(Object.values(spec)).toEqual(Array(30_001).fill('two words'));
   });
 
   it.each(['ConfigMap', 'Secret'])('imports a %s with 8,000 keys in one call', async (kind) => {

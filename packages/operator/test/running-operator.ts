@@ -1,5 +1,8 @@
 /** An operator inside the test's process, with its log captured. */
 import type { AnyKind, Logger, LogFields, Operator, RunOptions } from '@k8sop/operator';
+import type { Clock } from '@k8sop/runtime';
+import { partsOf } from '../src/operator-settings.ts';
+import { runControllers } from '../src/run-controllers.ts';
 import type { TestCluster } from './test-cluster.ts';
 
 export interface Line extends LogFields {
@@ -52,28 +55,39 @@ interface Runnable {
   logger(logger: Logger): { run(options: RunOptions): Promise<void> };
 }
 
+function runOn(clock: Clock, runnable: object, options: RunOptions): Promise<void> {
+  const { controllers, settings } = partsOf(runnable);
+  return runControllers(controllers, settings, options, clock);
+}
+
 export class RunningOperator implements AsyncDisposable {
   readonly log: CapturedLog;
   readonly done: Promise<void>;
   readonly #stop: AbortController = new AbortController();
 
-  constructor(runnable: Runnable, kubeconfig: string) {
+  /** `clock` times the controllers and their watches. Requests keep the machine's clock. */
+  constructor(runnable: Runnable, kubeconfig: string, clock?: Clock) {
     this.log = new CapturedLog();
-    const { signal } = this.#stop;
-    this.done = runnable.logger(this.log.logger()).run({ kubeconfig, signal });
+    const logging = runnable.logger(this.log.logger());
+    const options = { kubeconfig, signal: this.#stop.signal };
+    this.done = clock === undefined ? logging.run(options) : runOn(clock, logging, options);
     this.done.catch(() => {});
   }
 
   /** Starts and waits until it is the leader. */
-  static async start<K extends AnyKind>(cluster: TestCluster, operator: Operator<K, never>): Promise<RunningOperator> {
-    const running = RunningOperator.launch(cluster.kubeconfig, operator);
+  static async start<K extends AnyKind>(
+    cluster: TestCluster,
+    operator: Operator<K, never>,
+    clock?: Clock,
+  ): Promise<RunningOperator> {
+    const running = RunningOperator.launch(cluster.kubeconfig, operator, clock);
     await running.leads();
     return running;
   }
 
   /** Starts without waiting. */
-  static launch<K extends AnyKind>(kubeconfig: string, operator: Operator<K, never>): RunningOperator {
-    return new RunningOperator(operator as unknown as Operator<AnyKind, never>, kubeconfig);
+  static launch<K extends AnyKind>(kubeconfig: string, operator: Operator<K, never>, clock?: Clock): RunningOperator {
+    return new RunningOperator(operator as unknown as Operator<AnyKind, never>, kubeconfig, clock);
   }
 
   async leads(): Promise<void> {

@@ -462,7 +462,7 @@ describe('in a cluster', () => {
     const [first] = (await watch[Symbol.asyncIterator]().next()).value as readonly WatchEvent<KubeObject>[];
     expect(first).toMatchObject({ type: 'ADDED', object: { metadata: { name: 'after' } } });
     watch.close();
-  }, 30_000);
+  });
 
   it('reads a rotated CA immediately after a certificate error', async () => {
     await using otherServer = await startApiServer({ controllers: 'none' });

@@ -5,6 +5,7 @@ import { type Leadership, unelectedLeadership } from '../src/leadership-gate.ts'
 import { silentLogger } from '../src/logger.ts';
 import { type Metrics, noMetrics } from '../src/metrics.ts';
 import { configMap, configMapKind, TestCluster, until } from './test-cluster.ts';
+import { ManualClock } from '../src/testing/manual-clock.ts';
 
 const { signal } = new AbortController();
 const key = { namespace: 'default', name: 'a' };
@@ -84,11 +85,13 @@ describe('HttpKubeClient', () => {
 
   describe('failures', () => {
     it('retries a 429 after its Retry-After', async () => {
-      const fault = cluster.server.inject({ ...configMaps, verb: 'create' }, { status: 429, retryAfter: 1, times: 1 });
-      const startedMs = performance.now();
-      await cluster.client.create(configMapKind, configMap('a'), { signal });
-      expect(fault.hits).toBe(1);
-      expect(performance.now() - startedMs).toBeGreaterThan(950);
+      const clock = new ManualClock();
+      await using timed = await TestCluster.start({}, { clock });
+      timed.server.inject({ ...configMaps, verb: 'create' }, { status: 429, retryAfter: 3, times: 1 });
+      const created = timed.client.create(configMapKind, configMap('a'), { signal });
+      await expect.poll(() => clock.nextDelayMs).toBe(3_000);
+      clock.advance(3_000);
+      await expect(created).resolves.toMatchObject({ object: { metadata: { name: 'a' } } });
     });
 
     it('never retries a create whose response was lost', async () => {

@@ -475,7 +475,7 @@ describe('sockets', () => {
     await Promise.all(Array.from({ length: 8 }, get)); // more idle connections than a call has attempts
     proxy.freeze();
     await expect(get()).resolves.toBeUndefined();
-  }, 20_000);
+  });
 
   it('a write that still waits for a connection when the lease expires is never sent', async () => {
     await using narrow = new HttpKubeClient({ auth: tokenAuth(cluster.server, url), maxInflightRequests: 1 });

@@ -1,9 +1,9 @@
 /** The deletion of a child triggers a reconcile, so a handler that also applies that child would never rest. */
 import { ConfigMap, ServiceAccount } from '@k8sop/builders';
-import { testOperator } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
 import { CapturedLog, type Line } from '../running-operator.ts';
 import { after, applyPages, type Ctx, map, options, Site, site, sites } from './child-fixtures.ts';
+import { testOperator } from '../test-operator.ts';
 
 const isBackoff = ({ msg }: Line): boolean => msg.endsWith('the next reconcile waits');
 const prune = (ctx: Ctx) => ctx.prune(ConfigMap);

@@ -1,11 +1,12 @@
 /** The deletion of an owner whose children include a PersistentVolume, which terminates only after the claim that is bound to it. */
 import { Event, PersistentVolume, PersistentVolumeClaim } from '@k8sop/builders/kinds';
 import { type AnyKind, kindsIn, type KubeObject, Operator } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { describe, expect, it } from 'vitest';
 import { Bundle, bundle, claimOf, specOf, volumeOf } from '../bundles.ts';
+import { testOperator } from '../test-operator.ts';
 
-const options = { rights: 'manifests', workloads: true, within: '20s' } as const;
+const options = { rights: 'manifests', workloads: true } as const;
 const keep = { annotations: { 'k8sop.dev/keep': 'true' } };
 const named: [AnyKind, AnyKind] = [PersistentVolume, PersistentVolumeClaim];
 

@@ -1,10 +1,10 @@
 /** `ctx.delete` with `{ owned: true }` and `ctx.prune` delete children and nothing else. */
 import { ConfigMap, Service } from '@k8sop/builders';
 import { type KubeObject, Manager } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { describe, expect, it } from 'vitest';
 import { after, applyPages, type Ctx, freezeWatch, map, options, site, sites } from './child-fixtures.ts';
 import { CapturedLog } from '../running-operator.ts';
+import { testOperator } from '../test-operator.ts';
 
 const pruning = sites(async (ctx) => {
   await applyPages(ctx);

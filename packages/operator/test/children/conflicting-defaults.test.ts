@@ -1,9 +1,9 @@
 /** A server-side default for one configuration of a child must not block a change to another. */
 import { Container, Deployment, StatefulSet } from '@k8sop/builders';
 import { customResource, Operator } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const App = customResource({
   group: 'example.com',
@@ -62,7 +62,7 @@ it.for([
       await ctx.apply(forms.Deployment(ctx.resource.spec.single), { onImmutable: 'replace' });
     })
     .owns({ kind: Deployment, deletable: true });
-  await using t = await testOperator(operator, { rights: 'manifests', within: '30s' });
+  await using t = await testOperator(operator, { rights: 'manifests' });
   await t.apply(app(false));
   const before = await t.until(Deployment, 'a');
   await t.idle();

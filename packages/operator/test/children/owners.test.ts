@@ -1,13 +1,13 @@
 /** The owner of a child, and whether it still exists: cases in which only the API server has the answer. */
 import { ClusterRole, ConfigMap, Job } from '@k8sop/builders';
 import { Action, type Context, customResource, type Handler, type KubeObject } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { webApp, WebApp } from '../fixtures/web-app.ts';
 import { CapturedLog, RunningOperator } from '../running-operator.ts';
 import { paths, TestCluster } from '../test-cluster.ts';
 import { webApps } from '../web-apps.ts';
+import { testOperator } from '../test-operator.ts';
 
 type Ctx = Context<typeof WebApp>;
 
@@ -67,7 +67,7 @@ describe('a child whose owner was deleted without a watch event', () => {
     await cluster.delete(`${paths.configmaps}/a`);
     expect(await failureOf(running, 'default/a')).toMatchObject({ code: 403 });
     expect(await cluster.get(`${paths.configmaps}/a`)).toBeUndefined();
-  }, 30_000);
+  });
 });
 
 describe('one child for two owners', () => {
@@ -84,7 +84,7 @@ describe('one child for two owners', () => {
     await cluster.delete(`${elsewhere}/b`);
     await cluster.until(elsewhere, (all) => !all.has('b'));
     expect(await cluster.get(`${roles}/reader`)).toEqual(made);
-  }, 30_000);
+  });
 
   it('is logged once, however often the second one retries', async () => {
     const operator = webApps(applying(() => new ConfigMap('shared'))).owns(ConfigMap);
@@ -94,7 +94,7 @@ describe('one child for two owners', () => {
     await cluster.create(paths.webapps, webApp('b'));
     await running.log.logged(({ msg }) => msg === 'reconcile failed as before');
     expect(running.log.lines.filter(({ level }) => level === 'error')).toHaveLength(1);
-  }, 30_000);
+  });
 
   it('of a kind that is not declared stays with the first, too', async () => {
     await using running = await RunningOperator.start(cluster, webApps(applying(() => new ConfigMap('shared'))));
@@ -103,7 +103,7 @@ describe('one child for two owners', () => {
     await cluster.create(paths.webapps, webApp('b'));
     expect(await failureOf(running, 'default/b')).toMatchObject({ code: 'OWNER_TAKEN' });
     expect(await cluster.get(`${paths.configmaps}/shared`)).toEqual(made);
-  }, 30_000);
+  });
 
   it('is written by only one of them, although both start concurrently', async () => {
     const operator = webApps(applying((ctx) => new ClusterRole('reader').label('by', ctx.name)))
@@ -117,7 +117,7 @@ describe('one child for two owners', () => {
     expect(
       cluster.api.trace.requests({ verb: 'patch', resource: 'clusterroles.rbac.authorization.k8s.io' }),
     ).toHaveLength(1);
-  }, 30_000);
+  });
 });
 
 describe('a deleted object with children outside its namespace', () => {
@@ -161,7 +161,7 @@ describe('a deleted object with children outside its namespace', () => {
     await stopServing(running, true);
     await cluster.until(paths.webapps, (all) => !all.has('a'));
     expect(await cluster.get(`${kids}/k`)).toBeUndefined();
-  }, 30_000);
+  });
 
   it('is kept while no version of their kind is served', async () => {
     await using running = await RunningOperator.start(cluster, operator);
@@ -169,7 +169,7 @@ describe('a deleted object with children outside its namespace', () => {
     await stopServing(running, false);
     expect(await failureOf(running, 'default/a')).toMatchObject({ code: 'CHILDREN_UNREACHABLE' });
     expect((await cluster.get(`${paths.webapps}/a`))?.metadata.finalizers).toHaveLength(1);
-  }, 30_000);
+  });
 
   it('is kept while they may not be listed', async () => {
     await using running = await RunningOperator.start(cluster, operator);
@@ -180,7 +180,7 @@ describe('a deleted object with children outside its namespace', () => {
     await cluster.delete(`${paths.webapps}/a`);
     expect(await failureOf(running, 'default/a')).toMatchObject({ code: 'CHILDREN_UNREACHABLE' });
     expect((await cluster.get(`${paths.webapps}/a`))?.metadata.finalizers).toHaveLength(1);
-  }, 30_000);
+  });
 
   it('is removed after them, and onDelete runs once', async () => {
     const cleaned: string[] = [];
@@ -194,7 +194,7 @@ describe('a deleted object with children outside its namespace', () => {
     await cluster.patch(`${kids}/k`, { metadata: { finalizers: null } });
     await cluster.until(paths.webapps, (all) => !all.has('a'));
     expect(cleaned).toEqual(['a']);
-  }, 30_000);
+  });
 });
 
 it('a child in another namespace needs the delete permission, and a missing one is logged immediately', async () => {
@@ -206,7 +206,7 @@ it('a child in another namespace needs the delete permission, and a missing one 
   const remedy = '.owns({ kind: ConfigMap, deletable: true })';
   const told: number[] = [];
   for (const author of [operator, operator.uses(ConfigMap, ['delete'])]) {
-    await using t = await testOperator(author, { rights: 'manifests', within: '40s' });
+    await using t = await testOperator(author, { rights: 'manifests' });
     await t.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
     for (const name of ['a', 'b']) {
       await t.apply(webApp(name) as KubeObject);
@@ -242,7 +242,7 @@ describe('a reconcile that writes', () => {
     expect(self?.metadata).toMatchObject({ annotations, ownerReferences });
     const advised = running.log.lines.filter(({ msg }) => msg.startsWith('applied kind is not owned'));
     expect(advised).toMatchObject([{ kind: 'ConfigMap' }]); // changes of its own kind trigger it anyway
-  }, 30_000);
+  });
 });
 
 it('ctx.delete also deletes the dependents of the object', async () => {
@@ -266,4 +266,4 @@ it('ctx.delete also deletes the dependents of the object', async () => {
   await using _running = await RunningOperator.start(cluster, operator);
   expect((await cluster.until(pods, (all) => !all.has('of-once'))).size).toBe(0);
   expect((await cluster.list(jobs)).length).toBe(0);
-}, 30_000);
+});

@@ -117,7 +117,7 @@ describe('an object that is deleted and recreated during its reconcile', () => {
     replaced.resolve();
     expect((await runs.atLeast(2)).at(-1)).toBe(second.metadata.uid);
     expect(await cluster.get(`${paths.webapps}/a`)).toEqual(second);
-  }, 30_000);
+  });
 });
 
 describe('an object that is deleted while its handler runs', () => {
@@ -172,7 +172,7 @@ describe('a child whose owner had the same name', () => {
       (all) => all.get('a')?.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid) === true,
     );
     expect(new Set(runs.seen)).toEqual(new Set([metadata.uid]));
-  }, 30_000);
+  });
 });
 
 describe('an object held by another finalizer', () => {
@@ -193,7 +193,7 @@ describe('an object held by another finalizer', () => {
     await runs.atLeast(2);
     expect([runs.seen, deletions.seen]).toEqual([['a', 'b'], ['a']]);
     expect((await cluster.get(`${paths.webapps}/a`))?.metadata.finalizers).toEqual(['other.io/x']);
-  }, 30_000);
+  });
 });
 
 describe('the CRD or namespace of an object', () => {

@@ -1,11 +1,12 @@
 /** `kubectl replace` is a PUT that drops the owner reference and the labels of a child. */
 import { ConfigMap } from '@k8sop/builders';
 import { kindsIn, type KubeObject, Operator } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
 import { ApiClient } from '../api-client.ts';
 import { CapturedLog } from '../running-operator.ts';
 import { after, applyPages, type Ctx, freezeWatch, map, options, Site, site, sites } from './child-fixtures.ts';
+import { testOperator } from '../test-operator.ts';
 
 const pathOf = (namespace: string): string => `/api/v1/namespaces/${namespace}/configmaps/a`;
 const clientOf = ({ api }: OperatorTest): ApiClient => new ApiClient({ url: api.url, ca: api.ca, token: api.token() });

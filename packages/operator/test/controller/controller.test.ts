@@ -13,7 +13,6 @@ import {
   RequeueError,
   TerminalError,
 } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { webApp, WebApp, type WebAppObject } from '../fixtures/web-app.ts';
@@ -21,6 +20,7 @@ import { RunningOperator } from '../running-operator.ts';
 import { Tally } from '../tally.ts';
 import { paths, type TestCluster, type Thing } from '../test-cluster.ts';
 import { startWithWebApps, webApps } from '../web-apps.ts';
+import { testOperator } from '../test-operator.ts';
 
 type Ctx = Context<typeof WebApp>;
 
@@ -87,7 +87,7 @@ it('setStatus accepts conditions as setCondition does, and writes both in one re
   const operator = new Operator(Note).reconcile(async (ctx) => {
     await ctx.setStatus({ runs: 1, conditions: [Condition.ready(true, 'Applied')] });
   });
-  await using t = await testOperator(operator, { within: '40s' });
+  await using t = await testOperator(operator);
   await t.apply(Note.manifest('a', { spec: {} }));
   const { status } = await t.until(Note, 'a', (note) => note.status);
   expect(status).toMatchObject({ runs: 1, conditions: [{ type: 'Ready', lastTransitionTime: expect.any(String) }] });
@@ -177,15 +177,15 @@ it('a predicate of an owned kind decides which of its changes reconcile the owne
 
 describe('errors', () => {
   it('TerminalError waits for a change; RequeueError uses its own delay and counts no attempt', async () => {
-    const runs = new Tally<{ readonly attempt: number; readonly atMs: number }>();
+    const runs = new Tally<{ readonly attempt: number }>();
     const failures = [new TerminalError('never'), new RequeueError('soon', { after: '100ms' }), new Error('plain')];
     const operator = webApps(async (ctx) => {
-      runs.add({ attempt: ctx.attempt, atMs: performance.now() });
+      runs.add({ attempt: ctx.attempt });
       const failure = failures.shift();
       await Promise.all([failure].filter((error) => error !== undefined).map((error) => Promise.reject(error)));
       return Action.awaitChange();
     });
-    await using t = await testOperator(operator, { within: '40s' });
+    await using t = await testOperator(operator);
     await t.apply(webApp('a') as WebAppObject);
     await runs.atLeast(1);
     await t.advance('1m');
@@ -307,7 +307,7 @@ describe('triggers', () => {
       runs.add(`${ctx.name} ${ctx.triggers.map(({ reason }) => reason).join()}`);
       return Action.awaitChange();
     }).watches(ConfigMap, () => ['a', 'b'].flatMap(targetsOf));
-    await using t = await testOperator(operator, { within: '40s' });
+    await using t = await testOperator(operator);
     await t.idle();
     await t.apply(webApp('b') as WebAppObject);
     await t.idle();

@@ -1,10 +1,11 @@
 /** Programs that do not do what they seem to. k8sop keeps their behaviour, and warns. */
 import { ConfigMap, ServiceAccount } from '@k8sop/builders';
 import { customResource, type HandlerContext, type Logger, Operator } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { silentLogger } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const Login = customResource({
   group: 'example.com',
@@ -24,7 +25,7 @@ async function run(
 ): Promise<OperatorTest & { warnings: string[] }> {
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (message) => void warnings.push(message), child: () => logger };
-  const t = await testOperator(operator.logger(logger), { within: '30s' });
+  const t = await testOperator(operator.logger(logger));
   for (const name of names) {
     await t.apply(Login.manifest(name, { spec: {} }));
     await t.idle();

@@ -100,7 +100,7 @@ describe('two controllers of one kind', () => {
       manager: 'webapps.example.com',
       remedy: expect.stringContaining('.named()'),
     });
-  }, 30_000);
+  });
 
   it('with a selector each ignore the objects of the other', async () => {
     const cleanUp = new Cleaning(false);
@@ -123,7 +123,7 @@ describe('two controllers of one kind', () => {
     cleanUp.isClean = true;
     await cluster.until(paths.webapps, (all) => !all.has('a'));
     expect(new Set(cleaned)).toEqual(new Set(['b']));
-  }, 30_000);
+  });
 });
 
 describe('what an earlier version left', () => {
@@ -158,7 +158,7 @@ describe('what an earlier version left', () => {
     await cluster.until(paths.webapps, (all) => !all.has('deleted'));
     await cluster.until(paths.webapps, (all) => finalizersOf(all.get('a')).join() === 'webapp.example.com/site');
     expect(cleaned).toEqual(['deleted']);
-  }, 30_000);
+  });
 
   it('outside of selector and namespaces is released with .adoptFrom()', async () => {
     const elsewhere = paths.webapps.replace('default', 'other');
@@ -170,7 +170,7 @@ describe('what an earlier version left', () => {
     await using _running = await RunningOperator.start(cluster, operator.adoptFrom(earlier));
     await untilFinalizerCount(0);
     expect((await cluster.until(elsewhere, (all) => finalizersOf(all.get('b')).length === 0)).has('b')).toBe(true);
-  }, 30_000);
+  });
 
   it('in children of a version with another name: the log explains how to remove it', async () => {
     const owner = await cluster.create(paths.webapps, webApp('a'));
@@ -187,7 +187,7 @@ describe('what an earlier version left', () => {
     await using running = await RunningOperator.start(cluster, operator);
     const { remedy } = await running.log.logged(({ msg }) => msg === 'apply conflicts with other field managers');
     expect(remedy).toContain(".adoptFrom({ fieldManagers: ['old-operator'] })");
-  }, 30_000);
+  });
 
   it('is removed from children and status if this version no longer sets it', async () => {
     const data = { kept: 'old', dropped: 'old' };
@@ -211,5 +211,5 @@ describe('what an earlier version left', () => {
     expect(adopted).toMatchObject({ data: { kept: 'new' } });
     expect(adopted?.['data']).not.toHaveProperty('dropped');
     expect(adopted?.metadata.managedFields).toMatchObject([{ manager: 'webapps.example.com', operation: 'Apply' }]);
-  }, 30_000);
+  });
 });

@@ -1,8 +1,8 @@
 /** CRDs that are older than `metav1.Condition` have conditions without `observedGeneration`. */
 import { customResource, Operator } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 it("sets a condition without observedGeneration if the kind's CRD lacks that field", async () => {
   const text = Type.String();

@@ -2,11 +2,11 @@
 import { Condition, Conditions, customResource, type HandlerContext, Operator } from '@k8sop/operator';
 import { Deployment } from '@k8sop/builders/kinds';
 import { Container, Deployment as DeploymentBuilder } from '@k8sop/builders';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it, vi } from 'vitest';
 import { RunningOperator } from '../running-operator.ts';
 import { paths, TestCluster } from '../test-cluster.ts';
+import { testOperator } from '../test-operator.ts';
 
 const Backup = customResource({
   group: 'example.com',

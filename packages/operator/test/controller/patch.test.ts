@@ -1,9 +1,10 @@
 /** `ctx.patch` and `ctx.removeCondition`. */
 import { ConfigMap } from '@k8sop/builders';
 import { Condition, Conditions, customResource, type HandlerContext, Operator, RequeueError } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const Note = customResource({
   group: 'example.com',

@@ -62,7 +62,7 @@ describe('reads', () => {
     ]);
     expect((await running.probe('/metrics')).text).toMatch(/k8sop_live_reads_total\{[^}]*kind="ConfigMap"\} 2/);
     expect((await running.probe('/readyz?verbose')).text).not.toContain('configmaps');
-  }, 30_000);
+  });
 
   it('of a kind that is declared with uses() log no warning', async () => {
     const seen = new Tally<unknown>();
@@ -204,7 +204,7 @@ describe('reads', () => {
     await seen.atLeast(2);
     await cluster.patch('/api/v1/namespaces/web', { metadata: { annotations: { a: 'b' } } });
     expect((await seen.atLeast(3)).slice(0, 3)).toEqual([['web'], ['web'], ['web', 'web']]);
-  }, 30_000);
+  });
 
   it('of owned objects find the children of the object, those in other namespaces, too', async () => {
     const seen = new Tally<unknown>();
@@ -266,7 +266,7 @@ describe('reads', () => {
     const [first] = await seen.atLeast(1);
     const undeclared: unknown = expect.objectContaining({ code: 'CACHE_NOT_DECLARED' });
     expect(first).toEqual([['a', 'b'], ['a'], [], undeclared, undeclared]);
-  }, 30_000);
+  });
 });
 
 describe('a manager', () => {
@@ -287,7 +287,7 @@ describe('a manager', () => {
       await using _running = new RunningOperator(manager, cluster.kubeconfig);
       expect((await seen.atLeast(2)).toSorted()).toEqual(['narrow: a', 'wide: a']);
     }
-  }, 30_000);
+  });
 
   it('runs controllers added with everywhere on every replica, and no others on a standby', async () => {
     const runs = new Tally<string>();
@@ -307,7 +307,7 @@ describe('a manager', () => {
     expect((await running.probe('/leader')).text).toContain('standby');
     await running.stop();
     expect(new Set(runs.seen)).toEqual(new Set(['everywhere']));
-  }, 30_000);
+  });
 
   it('blocks only the controller whose kind cannot be listed, and runs the others', async () => {
     const runs = new Tally<string>();
@@ -325,7 +325,7 @@ describe('a manager', () => {
     );
     fault.remove();
     expect(await runs.atLeast(2)).toEqual(['a', 'c']);
-  }, 30_000);
+  });
 
   it('lets each controller read its own index, although another one has given the name to another index', async () => {
     const seen = new Tally<string>();
@@ -338,7 +338,7 @@ describe('a manager', () => {
     await cluster.create(paths.webapps, webApp('a', 'nginx:2', 3));
     await using _running = new RunningOperator(manager, cluster.kubeconfig);
     expect((await seen.atLeast(3)).toSorted()).toEqual(['images: a', 'reader: a', 'replicas: a']);
-  }, 30_000);
+  });
 
   it('serves custom metrics together with its own', async () => {
     const metrics = new PrometheusMetrics();
@@ -355,5 +355,5 @@ describe('a manager', () => {
     const { text } = await running.probe('/metrics');
     expect(text).toContain('webapps_seen_total 1');
     expect(text).toContain('controller_runtime_active_workers');
-  }, 30_000);
+  });
 });

@@ -1,8 +1,8 @@
 /** One test per defect of an earlier framework, each against the embedded API server over HTTPS. */
 import { ClusterRole, ConfigMap, Container, Deployment, PolicyRule, Service } from '@k8sop/builders';
 import { Action, Condition, type Context, customResource, Manager, Operator, RuntimeError } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { type Leadership, type LeadershipGate, unelectedLeadership } from '@k8sop/runtime';
+import { ManualClock } from '@k8sop/runtime/testing';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { webApp, WebApp, type WebAppObject } from '../fixtures/web-app.ts';
@@ -10,6 +10,7 @@ import { RunningOperator } from '../running-operator.ts';
 import { Tally } from '../tally.ts';
 import { paths, type TestCluster, type Thing } from '../test-cluster.ts';
 import { startWithWebApps, webApps } from '../web-apps.ts';
+import { testOperator } from '../test-operator.ts';
 
 type Ctx = Context<typeof WebApp>;
 const probes = { port: 0, host: '127.0.0.1' };
@@ -67,9 +68,23 @@ class ManualGate implements LeadershipGate {
 const replicasOf = (thing: Thing | undefined): unknown =>
   (thing?.['spec'] as { replicas?: number } | undefined)?.replicas;
 
-/** Distances between neighbours. */
-function gapsOf(times: readonly number[]): [number, number, number, number] {
-  return times.slice(1).map((ms, i) => ms - (times[i] ?? 0)) as [number, number, number, number];
+/** The pauses between the first reconciles of one object, in milliseconds of a clock that moves only between reconciles. */
+async function pausesOf(count: number, handler: () => Promise<void>): Promise<readonly number[]> {
+  const clock = new ManualClock();
+  const starts = new Tally<number>();
+  const operator = webApps(() => {
+    starts.add(clock.nowMs());
+    return handler();
+  }).requeueAfter('300ms');
+  await using running = await RunningOperator.start(cluster, operator, clock);
+  const metrics = async (): Promise<string> => (await running.probe('/metrics')).text;
+  await cluster.create(paths.webapps, webApp('a'));
+  await starts.atLeast(1);
+  while (starts.seen.length <= count) {
+    await expect.poll(metrics).toMatch(/active_workers\{[^}]*\} 0\n/);
+    await clock.advanceAsync(clock.nextDelayMs ?? 0);
+  }
+  return starts.seen.slice(1, count + 1).map((ms, index) => ms - (starts.seen[index] ?? 0));
 }
 
 const noteFor = (replicas: number, image: string): { image: string; note?: string } =>
@@ -93,17 +108,10 @@ describe('regressions', () => {
   }, 60_000);
 
   it('a failing key backs off exponentially', async () => {
-    const starts = new Tally<number>();
-    const operator = webApps(async () => {
-      starts.add(performance.now());
-      throw new Error('always');
-    });
-    await using _running = await RunningOperator.start(cluster, operator);
-    await cluster.create(paths.webapps, webApp('a'));
-    const at = await starts.atLeast(5);
-    const gaps = gapsOf(at);
-    expect(gaps.map((gap, i) => gap >= 200 * 2 ** i * 0.8 - 5)).toEqual(gaps.map(() => true));
-  }, 60_000);
+    const pauses = await pausesOf(4, () => Promise.reject(new Error('always')));
+    const withoutJitter = pauses.map((ms) => 200 * 2 ** Math.round(Math.log2(ms / 200)));
+    expect(withoutJitter).toEqual([200, 400, 800, 1_600]);
+  });
 
   it('100 keys: never more than 10 concurrent reconciles', async () => {
     const ends = new Tally<string>();
@@ -126,13 +134,10 @@ describe('regressions', () => {
   }, 60_000);
 
   it('a void result is requeued after requeueAfter', async () => {
-    const starts = new Tally<number>();
-    const operator = webApps(async () => starts.add(performance.now())).requeueAfter('300ms');
-    await using _running = await RunningOperator.start(cluster, operator);
-    await cluster.create(paths.webapps, webApp('a'));
-    const [first = 0, second = 0] = await starts.atLeast(2);
-    expect(second - first).toBeGreaterThanOrEqual(268);
-  }, 60_000);
+    const [pauseMs] = await pausesOf(1, async () => {});
+    expect(pauseMs).toBeGreaterThanOrEqual(270);
+    expect(pauseMs).toBeLessThanOrEqual(330);
+  });
 
   it('adding a finalizer never wipes those that another writer added after the cache was filled', async () => {
     const before = { none: [], one: ['first.io/x'] };
@@ -183,7 +188,7 @@ describe('regressions', () => {
       runs.add(ctx.name);
       return Action.awaitChange();
     });
-    await using t = await testOperator(operator, { within: '40s' });
+    await using t = await testOperator(operator);
     await t.apply(webApp('a') as WebAppObject);
     await t.idle();
     const own = (await t.get(WebApp, 'a'))?.status?.conditions as object[];
@@ -211,7 +216,7 @@ describe('regressions', () => {
       await ctx.setStatus({ note: `run ${runs.seen.length}` });
       return Action.awaitChange();
     });
-    await using t = await testOperator(operator, { within: '40s' });
+    await using t = await testOperator(operator);
     await t.apply(webApp('a') as WebAppObject);
     await t.idle();
     await t.apply(webApp('a', 'nginx:2') as WebAppObject);
@@ -269,7 +274,7 @@ describe('regressions', () => {
   it('onDelete without a configured finalizer runs once per deletion', async () => {
     const deletions = new Tally<string>();
     const operator = webApps(async () => Action.awaitChange()).onDelete(async (ctx) => deletions.add(ctx.name));
-    await using t = await testOperator(operator, { within: '40s' });
+    await using t = await testOperator(operator);
     await t.apply(webApp('a') as WebAppObject);
     await t.until(WebApp, 'a', ({ metadata }) => metadata.finalizers);
     await t.delete(WebApp, 'a');
@@ -294,14 +299,14 @@ describe('regressions', () => {
   }, 60_000);
 
   it('a standby reconciles nothing and keeps its cache warm', async () => {
-    const runs = new Tally<number>();
+    const runs = new Tally<string>();
     const gate = new ManualGate();
-    const operator = webApps(async () => {
-      runs.add(performance.now());
+    const operator = webApps(async (ctx) => {
+      runs.add(ctx.name);
       return Action.awaitChange();
     }).withLeaderElection(gate);
     for (let i = 0; i < 20; i++) await cluster.create(paths.webapps, webApp(`a${i}`));
-    await using running = RunningOperator.launch(cluster.kubeconfig, operator);
+    await using running = RunningOperator.launch(cluster.kubeconfig, operator, new ManualClock());
     await running.log.logged(({ msg }) => msg === 'manager starts');
     await expect.poll(() => running.probe('/readyz'), { timeout: 30_000 }).toMatchObject({ status: 200 });
     expect((await running.probe('/leader')).text).toContain('standby');
@@ -313,10 +318,8 @@ describe('regressions', () => {
     await expect.poll(metrics, { timeout: 30_000 }).toMatch(/k8sop_cache_objects\{[^}]*\} 22\n/); // it has seen all changes
     expect((await running.probe('/metrics')).text).toMatch(/workqueue_depth\{[^}]*\} 0\n/); // nothing is due there
     expect(runs.seen).toEqual([]);
-    const openedMs = performance.now();
     gate.open();
-    const [first = 0] = await runs.atLeast(20);
-    expect(first - openedMs).toBeLessThan(2_000); // woken, not polled; `npm run bench` measures it
+    await runs.atLeast(20); // the clock stands still, so the workers were woken and do not poll
     expect(cluster.api.trace.requests({ verb: 'list' })).toHaveLength(lists);
   }, 60_000);
 

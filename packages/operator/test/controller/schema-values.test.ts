@@ -35,10 +35,10 @@ import {
   Operator,
   RequeueError,
 } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { type Static, Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
 import type { App as ImportedApp } from './gen/app.ts';
+import { testOperator } from '../test-operator.ts';
 
 const fields = {
   every: Duration(),

@@ -4,7 +4,6 @@
  */
 import { ClusterRole, ConfigMap } from '@k8sop/builders';
 import { Action, type Context, customResource, type KubeObject, Operator, Predicate } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { webApp, WebApp, type WebAppObject } from '../fixtures/web-app.ts';
@@ -12,6 +11,7 @@ import { RunningOperator } from '../running-operator.ts';
 import { Tally } from '../tally.ts';
 import { paths, type TestCluster } from '../test-cluster.ts';
 import { startWithWebApps, webApps } from '../web-apps.ts';
+import { testOperator } from '../test-operator.ts';
 
 type Ctx = Context<typeof WebApp>;
 
@@ -74,7 +74,7 @@ describe('a finalizer', () => {
       .reconcile(async () => Action.awaitChange())
       .selector('tier=web')
       .withFinalizer();
-    await using t = await testOperator(selecting, { within: '40s' });
+    await using t = await testOperator(selecting);
     await t.apply(labelled('seen') as KubeObject);
     await t.until(WebApp, 'seen', ({ metadata }) => metadata.finalizers);
     await t.idle();
@@ -145,7 +145,7 @@ describe('namespaces()', () => {
       .selector('mine=yes')
       .withFinalizer()
       .probes({ port: 0, host: '127.0.0.1' });
-    await using t = await testOperator(operator, { within: '40s' });
+    await using t = await testOperator(operator);
     await t.apply(ClusterRole.manifest('a', { metadata: { labels: { mine: 'yes' } }, rules: [] }));
     await runs.atLeast(1);
     await t.delete(ClusterRole, 'a');
@@ -164,7 +164,7 @@ describe('selected children', () => {
       runs.add(ctx.name);
       return Action.awaitChange();
     }).owns({ kind: ConfigMap, labels: 'part=settings', metadataOnly: false });
-    await using t = await testOperator(operator, { within: '40s' });
+    await using t = await testOperator(operator);
     await t.apply(webApp('a') as WebAppObject);
     await t.idle();
     await t.apply(webApp('a', 'nginx:2') as WebAppObject);

@@ -1,9 +1,9 @@
 /** The request cost of objects that are already in their desired state. */
 import { ConfigMap } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, Operator } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const Shop = customResource({
   group: 'example.com',

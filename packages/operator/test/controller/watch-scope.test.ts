@@ -1,8 +1,8 @@
 /** `.watches()` with namespaces and labels of its own, under the RBAC rules of the generated manifests. */
 import { ConfigMap, Namespace, Secret, ServiceAccount } from '@k8sop/builders';
-import { testOperator } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
 import { options, Site, site, sites } from '../children/child-fixtures.ts';
+import { testOperator } from '../test-operator.ts';
 
 const shop = [{ namespace: 'default', name: 'shop' }];
 

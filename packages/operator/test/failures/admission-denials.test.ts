@@ -5,11 +5,12 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { ConfigMap, Container, Job } from '@k8sop/builders';
 import type { KubeObject } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
 import { webApp, WebApp } from '../fixtures/web-app.ts';
 import { CapturedLog } from '../running-operator.ts';
 import { webApps } from '../web-apps.ts';
+import { testOperator } from '../test-operator.ts';
 
 const operator = webApps(async (ctx) => {
   await ctx.apply(new ConfigMap('far').namespace('other'));
@@ -54,7 +55,7 @@ it.each([
   'a denial with $code $reason is reported, and neither the Job nor the owner is deleted',
   async (status) => {
     const log = new CapturedLog();
-    await using t = await testOperator(operator.logger(log.logger()), { within: '30s' });
+    await using t = await testOperator(operator.logger(log.logger()));
     await t.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
     await t.apply(webApp('a') as KubeObject);
     const job = await t.until(Job, 'load');

@@ -53,7 +53,7 @@ describe('an author error', () => {
     await cluster.create(paths.webapps, webApp('a'));
     const { err } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
     expect(String(err)).toContain('WebApp has no status subresource');
-  }, 30_000);
+  });
 
   it('an invalid Date: the failed reconcile names the call', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
@@ -64,7 +64,7 @@ describe('an author error', () => {
     await cluster.create(paths.webapps, webApp('a'));
     const { err } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
     expect(String(err)).toContain('ctx.requeueAt(): Invalid Date is not a time; give a valid Date');
-  }, 30_000);
+  });
 
   it('an object that is mutated while it is being applied: its state at the call is written', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
@@ -80,7 +80,7 @@ describe('an author error', () => {
     await cluster.create(paths.webapps, webApp('a'));
     await expect.poll(() => cluster.get(`${paths.configmaps}/shared`)).toMatchObject({ data: { key: 'first' } });
     expect(running.log.lines.filter(({ msg }) => msg === 'reconcile failed')).toEqual([]);
-  }, 30_000);
+  });
 
   it('a promise that was not awaited: the write after the reconcile is logged once', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
@@ -99,7 +99,7 @@ describe('an author error', () => {
     await ctx.setStatus({ note: 'late' });
     expect(running.log.lines.filter(({ msg }) => msg === advice)).toHaveLength(1);
     expect(await cluster.get(`${paths.configmaps}/late`)).toBeDefined();
-  }, 30_000);
+  });
 
   it.each([
     { second: 'omits what the first one stated', data: { b: '2' }, advice: 1 },
@@ -143,7 +143,7 @@ describe('an author error', () => {
     await runs.atLeast(2);
     expect((await running.probe('/readyz')).status).toBe(200);
     expect((await running.probe('/metrics')).text).toMatch(/k8sop_handler_errors_total\{kind="ConfigMap"\} 2/);
-  }, 30_000);
+  });
 
   it('an index function that throws: the object is still reconciled', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
@@ -159,7 +159,7 @@ describe('an author error', () => {
     await cluster.patch(`${paths.webapps}/listed`, { spec: { replicas: 2 } });
     expect((await runs.atLeast(3)).at(-1)).toBe('listed 2');
     expect(running.log.lines.filter(({ msg }) => msg.startsWith('an index function threw'))).toHaveLength(1);
-  }, 30_000);
+  });
 
   it('missing permission to create events: logged once, and reconciles continue', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
@@ -178,7 +178,7 @@ describe('an author error', () => {
     expect(told).toHaveLength(1);
     expect(String(told[0]?.['err'])).toContain('events');
     expect(told[0]?.['remedy']).toContain('grant the operator `create`');
-  }, 30_000);
+  });
 
   it('is not assumed when an event fails with a 500: the warning has no advice about RBAC', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());

@@ -1,7 +1,6 @@
 /** Backoff and log volume of an operator when the cluster rejects or reverts its writes. */
 import { ConfigMap, CustomResourceDefinition, Namespace } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, Operator, Predicate } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
 import { webApp, WebApp } from '../fixtures/web-app.ts';
@@ -9,6 +8,7 @@ import { CapturedLog, type Line, RunningOperator } from '../running-operator.ts'
 import { Tally } from '../tally.ts';
 import { paths, TestCluster } from '../test-cluster.ts';
 import { webApps } from '../web-apps.ts';
+import { testOperator } from '../test-operator.ts';
 
 const isProblem = ({ level }: Line): boolean => level === 'warn' || level === 'error';
 
@@ -36,7 +36,7 @@ it('two writers that revert each other: the operator backs off, and logs the oth
     })
     .owns(ConfigMap)
     .logger(log.logger());
-  await using t = await testOperator(operator, { within: '40s' });
+  await using t = await testOperator(operator);
   await t.apply(Note.manifest('a', { spec: { text: 'ours' } }));
   for (let round = 0; round < 5; round++) {
     await t.until(ConfigMap, 'a', ({ data }) => data?.['text'] === 'ours');
@@ -65,7 +65,7 @@ it('with a debounce, one reconcile handles a burst of changes', async () => {
       }),
     )
     .queue({ debounce: { quiet: '1m', maxWait: '1h' } });
-  await using t = await testOperator(operator, { within: '40s' });
+  await using t = await testOperator(operator);
   await t.apply(Note.manifest('first', { spec: { text: 'first' } }));
   await changes.atLeast(1); // the operator is watching by now
   for (const text of ['one', 'two', 'three']) await t.apply(Note.manifest('a', { spec: { text } }));
@@ -87,7 +87,7 @@ async function applyWidgetIfServed(ctx: Context<typeof Note>): Promise<Action> {
 
 it('an optional kind that is not installed blocks nothing; when it appears, all objects are reconciled again', async () => {
   const operator = new Operator(Note).reconcile(applyWidgetIfServed).owns(ConfigMap, { kind: widgets, optional: true });
-  await using t = await testOperator(operator, { within: '40s' });
+  await using t = await testOperator(operator);
   await t.apply(Note.manifest('a', { spec: { text: '' } }));
   await t.until(ConfigMap, 'a');
   await t.apply(CustomResourceDefinition.manifest('widgets.example.com', { spec: Widget.crd().toJSON().spec }));
@@ -128,7 +128,7 @@ it('an onDelete that blocks a terminating namespace by creating an object in it 
     .onDelete(async (ctx) => void (await ctx.apply(ConfigMap.manifest('last'))))
     .owns(ConfigMap)
     .logger(log.logger());
-  await using t = await testOperator(operator, { within: '40s' });
+  await using t = await testOperator(operator);
   await t.apply(Namespace.manifest('shop'));
   await t.apply(Note.manifest('a', { metadata: { namespace: 'shop' }, spec: { text: '' } }));
   await t.until(Note, 'a', ({ metadata }) => metadata.finalizers, { namespace: 'shop' });
@@ -147,7 +147,7 @@ it('a terminating namespace that is a child is recreated as soon as it is gone',
     })
     .owns(Namespace, ConfigMap)
     .logger(log.logger());
-  await using t = await testOperator(operator, { within: '40s' });
+  await using t = await testOperator(operator);
   await t.apply(Namespace.manifest('team-a'));
   await t.apply(ConfigMap.manifest('last', { metadata: { namespace: 'team-a', finalizers: ['example.com/hold'] } }));
   await t.delete(Namespace, 'team-a');
@@ -166,7 +166,7 @@ it('an API server outage is one warning with the cause and one line on recovery,
     })
     .owns(ConfigMap)
     .logger(log.logger());
-  await using t = await testOperator(operator, { within: '40s' });
+  await using t = await testOperator(operator);
   for (const name of ['a', 'b', 'c']) await t.apply(Note.manifest(name, { spec: { text: '' } }));
   await t.until(ConfigMap, 'c');
   await t.idle();

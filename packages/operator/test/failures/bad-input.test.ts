@@ -69,7 +69,7 @@ describe('a cluster that is not ready for the operator', () => {
     await cluster.create(paths.webapps, webApp('a'));
     await cluster.until(paths.deployments, (all) => all.has('a'));
     expect((await running.probe('/readyz')).status).toBe(200);
-  }, 30_000);
+  });
 
   it('works as far as it can without permissions on a kind, logs kind, verb and resource, and watches the kind once they are granted', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
@@ -87,7 +87,7 @@ describe('a cluster that is not ready for the operator', () => {
     expect((await running.probe('/readyz')).status).toBe(200);
     await cluster.delete(`${paths.deployments}/a`);
     await cluster.until(paths.deployments, (all) => all.has('a'));
-  }, 30_000);
+  });
 
   it('blocks only the controller whose kind is missing', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
@@ -100,7 +100,7 @@ describe('a cluster that is not ready for the operator', () => {
     await using running = new RunningOperator(manager, cluster.kubeconfig);
     await cluster.until(paths.deployments, (all) => all.has('a'));
     expect((await running.probe('/readyz?verbose')).text).toContain('[-]watch/gones failed');
-  }, 30_000);
+  });
 
   it("rejects an invalid custom resource in Kubernetes' wording", async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());

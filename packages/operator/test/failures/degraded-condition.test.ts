@@ -1,11 +1,11 @@
 /** A failing reconcile shows on its object, in a condition and in events. */
 import { Event } from '@k8sop/builders/kinds';
 import { Action, Condition, Conditions, type Context, customResource, Operator, TerminalError } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { randomUUID } from 'node:crypto';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
 import { CapturedLog } from '../running-operator.ts';
+import { testOperator } from '../test-operator.ts';
 
 const identity = { group: 'example.com', version: 'v1', kind: 'Site' } as const;
 const spec = Type.Object({ fails: Type.Boolean() });

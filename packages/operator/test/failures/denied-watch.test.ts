@@ -1,11 +1,11 @@
 /** What an operator reports while RBAC forbids one of its watches. */
 import { ConfigMap } from '@k8sop/builders';
 import { Operator } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { expect, it, vi } from 'vitest';
 import { WebApp } from '../fixtures/web-app.ts';
 import { CapturedLog, RunningOperator } from '../running-operator.ts';
 import { paths, TestCluster } from '../test-cluster.ts';
+import { testOperator } from '../test-operator.ts';
 
 const forbidden = 'watch is forbidden; retrying';
 const accepted = 'watch is accepted again';
@@ -15,7 +15,7 @@ const operator = new Operator(WebApp).owns(ConfigMap).reconcile(async () => {});
 it('warns once, and logs that the watch is accepted only after the API server has accepted it', async () => {
   const log = new CapturedLog();
   const logged = (message: string) => log.lines.filter(({ msg }) => msg === message);
-  await using t = await testOperator(operator.logger(log.logger()), { within: '30s' });
+  await using t = await testOperator(operator.logger(log.logger()));
   const advanceUntil = (isDone: () => boolean) =>
     vi.waitUntil(() => t.advance('10s').then(isDone), { timeout: 30_000 });
   await t.idle();

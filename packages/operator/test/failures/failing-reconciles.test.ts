@@ -37,7 +37,7 @@ it('a rejected child causes one Warning event on its owner, and one log line, ho
   expect(events[0]).toMatchObject({ type: 'Warning', regarding: { kind: 'WebApp', name: 'a' } });
   expect(events[0]?.['series']).toMatchObject({ count: expect.any(Number) });
   expect(running.log.lines.filter(({ level }) => level === 'error')).toHaveLength(1);
-}, 30_000);
+});
 
 it('a missing RBAC permission is reported with its remedy, in the event and in the log', async () => {
   cluster.api.deny('admin', [{ verbs: ['get'], resources: ['secrets'] }]);
@@ -50,7 +50,7 @@ it('a missing RBAC permission is reported with its remedy, in the event and in t
   expect([...events.values()]).toMatchObject([
     { note: expect.stringMatching(/cannot get resource "secrets".*; to let the/) },
   ]);
-}, 30_000);
+});
 
 it('credentials that the server no longer accepts are reported as such', async () => {
   const operator = webApps(async (ctx) => void (await ctx.apply(new ConfigMap(ctx.name)))).owns(ConfigMap);
@@ -59,7 +59,7 @@ it('credentials that the server no longer accepts are reported as such', async (
   await cluster.create(paths.webapps, webApp('a'));
   const { remedy } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
   expect(remedy).toContain('restart the pod');
-}, 30_000);
+});
 
 it('the permission to delete children must be declared with .uses(), because .owns() does not grant it', async () => {
   cluster.api.deny('admin', [{ verbs: ['delete'], resources: ['configmaps'] }]);
@@ -68,7 +68,7 @@ it('the permission to delete children must be declared with .uses(), because .ow
   await cluster.create(paths.webapps, webApp('a'));
   const { remedy } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
   expect(remedy).toBe('to let the operator delete configmaps, declare it with .uses() and apply its manifests again');
-}, 30_000);
+});
 
 it('the event of a rejected role keeps the first missing permissions and the remedy, however many the server lists', async () => {
   const missing = '{APIGroups:[""], Resources:["pods"], Verbs:["get"]}\n'.repeat(50);
@@ -84,7 +84,7 @@ it('the event of a rejected role keeps the first missing permissions and the rem
       note: expect.stringMatching(/not currently held: .*"pods".*; declare these permissions .*'escalate' .* writes$/),
     },
   ]);
-}, 30_000);
+});
 
 it('a RequeueError is logged once, however often it is thrown', async () => {
   const attempts = new Tally<number>();
@@ -98,7 +98,7 @@ it('a RequeueError is logged once, however often it is thrown', async () => {
   const waits = running.log.lines.filter(({ msg }) => msg === 'reconcile asked for a requeue');
   expect(waits).toHaveLength(1);
   expect(waits[0]).toHaveProperty('err', { type: 'RequeueError', message: expect.any(String) }); // no stack trace
-}, 30_000);
+});
 
 it('a kind that the server does not serve is reported as such, not as a bare 404', async () => {
   const Widget = { apiVersion: 'example.com/v1', kind: 'Widget', plural: 'widgets', namespaced: true };
@@ -107,7 +107,7 @@ it('a kind that the server does not serve is reported as such, not as a bare 404
   await cluster.create(paths.webapps, webApp('a'));
   const failed = await running.log.logged(({ msg }) => msg === 'reconcile failed');
   expect(failed).toMatchObject({ remedy: expect.stringContaining('does not serve this kind') as string });
-}, 30_000);
+});
 
 it('the event has the whole message in one line, since kubectl prints only one', async () => {
   const operator = webApps(async () => {
@@ -117,7 +117,7 @@ it('the event has the whole message in one line, since kubectl prints only one',
   await cluster.create(paths.webapps, webApp('a'));
   const events = await cluster.until(paths.events, (events) => failures([...events.values()]).length > 0);
   expect([...events.values()]).toMatchObject([{ note: '2 problems spec.a  is missing spec.b  is wrong' }]);
-}, 30_000);
+});
 
 it('a reconcile that succeeds on its first retry records no event', async () => {
   const done = new Tally<string>();
@@ -131,14 +131,14 @@ it('a reconcile that succeeds on its first retry records no event', async () => 
   await done.atLeast(1);
   await running.stop();
   expect(failures(await cluster.list(paths.events))).toEqual([]);
-}, 30_000);
+});
 
 it('an invalid manifest is retried after 5 minutes, and the log has that delay', async () => {
   const operator = webApps(async (ctx) => void (await ctx.apply(new ConfigMap('Not A Name')))).owns(ConfigMap);
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
   expect(await running.log.logged(({ msg }) => msg === 'reconcile failed')).toMatchObject({ retryInMs: 300_000 });
-}, 30_000);
+});
 
 it('an event that the API server fails to store is not attributed to RBAC', async () => {
   cluster.api.inject({ verb: 'create', resource: 'events.events.k8s.io' }, { status: 500 });
@@ -150,4 +150,4 @@ it('an event that the API server fails to store is not attributed to RBAC', asyn
   expect(await running.log.logged(({ level }) => level === 'warn')).toEqual(
     expect.not.objectContaining({ remedy: expect.anything() }),
   );
-}, 30_000);
+});

@@ -2,10 +2,10 @@
 import { ConfigMap, Container } from '@k8sop/builders';
 import { Event } from '@k8sop/builders/kinds';
 import { Condition, type HandlerContext, kindsIn } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
 import { WebApp } from '../fixtures/web-app.ts';
 import { webApps } from '../web-apps.ts';
+import { testOperator } from '../test-operator.ts';
 
 type Ctx = HandlerContext<typeof WebApp>;
 
@@ -17,7 +17,7 @@ it('records an event with the child, its finalizers and the way out while a dele
   const operator = webApps(async (ctx) => void (await ctx.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata })))
     .owns({ kind: ConfigMap, deletable: true })
     .withFinalizer();
-  await using t = await testOperator(operator, { within: '30s' });
+  await using t = await testOperator(operator);
   await t.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
   await t.apply(shop);
   await t.until(ConfigMap, 'held', undefined, { namespace: 'other' });
@@ -29,7 +29,7 @@ it('records an event with the child, its finalizers and the way out while a dele
     { type: 'Normal', reason: 'WaitingForChildren', message },
     { type: 'Warning', reason: 'WaitingForChildren', message },
   ]);
-}, 30_000);
+});
 
 it('names the API whose discovery has failed, and keeps the status code', async () => {
   const failure = Promise.withResolvers<unknown>();
@@ -39,7 +39,7 @@ it('names the API whose discovery has failed, and keeps the status code', async 
   t.api.inject({ path: '/apis/storage.example.org/v1' }, { status: 403 });
   await t.apply(shop);
   expect(await failure.promise).toMatchObject({ code: 403, message: expect.stringContaining(bucket.apiVersion) });
-}, 30_000);
+});
 
 it('reports "missing await" for a promise in place of an object', async () => {
   const calls: readonly ((ctx: Ctx) => unknown)[] = [
@@ -63,4 +63,4 @@ it('reports "missing await" for a promise in place of an object', async () => {
   await using t = await testOperator(operator);
   await t.apply(shop);
   expect(await outcomes.promise).toEqual(calls.map(() => expect.stringContaining('is a promise; missing await')));
-}, 30_000);
+});

@@ -90,7 +90,7 @@ describe('what a handler throws', () => {
     for (const name of names) expect(log).toMatch(new RegExp(`"key":"default/${name}".*"msg":"reconcile failed"`));
     expect(log).toContain('the handler threw undefined, which is not an Error');
     expect(log).toContain('"message":"frozen"');
-  }, 30_000);
+  });
 });
 
 describe('what a handler returns', () => {
@@ -108,7 +108,7 @@ describe('what a handler returns', () => {
     expect(log).toContain('the handler returned null; return Action.requeue');
     expect(log).toContain('the handler returned a number; return Action.requeue');
     expect(log).toContain('the handler returned an Action with a delay of NaN ms; return Action.requeue');
-  }, 30_000);
+  });
 
   it('keeps the finalizer when onDelete returns something that is not an Action', async () => {
     const runs = new Tally<string>();
@@ -128,5 +128,5 @@ describe('what a handler returns', () => {
       await triedTwice(runs, names);
     });
     expect(await cluster.list(paths.webapps)).toHaveLength(names.length);
-  }, 30_000);
+  });
 });

@@ -81,7 +81,7 @@ describe('a leader whose reconciles use every request slot', () => {
     const before = renewals();
     await expect.poll(renewals, { timeout: 20_000 }).toBeGreaterThanOrEqual(before + 2);
     expect(leader.log.lines.filter(({ msg }) => msg === 'controller leads')).toHaveLength(1);
-  }, 45_000);
+  });
 });
 
 describe('a leader that sees a higher fencing token on a child', () => {
@@ -119,5 +119,5 @@ describe('a leader that sees a higher fencing token on a child', () => {
     expect(await cluster.get(path)).toEqual(paused);
     outage.remove();
     await expect.poll(() => cluster.get(path), { timeout: 20_000 }).not.toEqual(paused);
-  }, 45_000);
+  });
 });

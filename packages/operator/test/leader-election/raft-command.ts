@@ -1,4 +1,4 @@
-/** The command `k8sop-raft` as it is installed: built, and run as a process. `npm test` builds it beforehand. */
+/** The command `k8sop-raft` as it is installed: built, and run as a process. The slower tiers build it beforehand. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';

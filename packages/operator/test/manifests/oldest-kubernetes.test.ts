@@ -1,9 +1,9 @@
 /** An operator uses only APIs of Kubernetes 1.26, the oldest version that the manual supports. */
 import { Deployment, Service } from '@k8sop/builders/kinds';
 import { Condition, Conditions, type Context, customResource, Operator, RaftConfig } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const Note = customResource({
   group: 'example.com',
@@ -27,7 +27,7 @@ const ofReads =
 const knownParameters = `${ofReads} fieldManager fieldValidation force timeout timeoutSeconds`.split(' ');
 
 it('its requests', async () => {
-  await using t = await testOperator(operator, { within: '40s' });
+  await using t = await testOperator(operator);
   await t.apply(Note.manifest('first', { spec: {} }));
   await t.until(Note, 'first', ({ status }) => status?.conditions?.length === 1);
   await t.delete(Note, 'first');

@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { ConfigMap } from '@k8sop/builders';
 import { Operator } from '@k8sop/operator';
 import { migrate } from '@k8sop/operator/migrate';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { ApiClient } from '../api-client.ts';
 import { convertedDatabase, databaseOperator, DatabaseV2 } from '../fixtures/databases.ts';
+import { testOperator } from '../test-operator.ts';
 
 const within = '30s';
 const crd = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/databases.example.com';

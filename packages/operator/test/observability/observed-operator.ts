@@ -1,10 +1,11 @@
 /** An operator under test whose log is captured, for tests of the lines that its reconciles leave. */
 import { tracingChannel } from 'node:diagnostics_channel';
 import type { ReconcileReport } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { onTestFinished } from 'vitest';
 import { CapturedLog, type Line } from '../running-operator.ts';
 import type { webApps } from '../web-apps.ts';
+import { testOperator } from '../test-operator.ts';
 
 export interface Observed extends OperatorTest {
   readonly log: CapturedLog;
@@ -14,7 +15,7 @@ export interface Observed extends OperatorTest {
 
 export async function observed(operator: ReturnType<typeof webApps>): Promise<Observed> {
   const log = new CapturedLog();
-  const t = await testOperator(operator.logger(log.logger()), { within: '30s' });
+  const t = await testOperator(operator.logger(log.logger()));
   await t.idle();
   const linesAfter = async (change: Promise<unknown>): Promise<readonly Line[]> => {
     const { length } = log.lines;

@@ -1,8 +1,9 @@
 /** A plan for a cluster that raises small CPU requests. Invariant `no-false-all-clear`. */
 import { ConfigMap, Container, Deployment, Resources } from '@k8sop/builders';
 import { Operator } from '@k8sop/operator';
-import { type OperatorTest, planUpdate, testOperator } from '@k8sop/operator/testing';
+import { type OperatorTest, planUpdate } from '@k8sop/operator/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const shop = (cpu: string, image = 'shop:1') =>
   new Deployment('shop').replicas(2).container(new Container('app', image).resources(new Resources().cpuRequest(cpu)));

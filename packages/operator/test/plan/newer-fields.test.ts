@@ -6,9 +6,10 @@ import { Container, Deployment } from '@k8sop/builders';
 import { kubernetesMinor } from '@k8sop/builders/schema';
 import { customResource, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
 import { saveSnapshot } from '@k8sop/operator/plan';
-import { planUpdate, testOperator } from '@k8sop/operator/testing';
+import { planUpdate } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { beforeAll, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const Shop = customResource({ group: 'example.com', version: 'v1', kind: 'Shop', spec: Type.Object({}) });
 const web = new Deployment('web').container(new Container('app', 'web:1')).toleration({ key: 'spot' });
@@ -19,7 +20,7 @@ let stored = '';
 
 beforeAll(async () => {
   const patching = release(async (ctx) => ctx.patch(await ctx.apply(web), { spec: { minReadySeconds: 7 } }));
-  await using t = await testOperator(patching, { within: '30s' });
+  await using t = await testOperator(patching);
   const shop = await t.apply(Shop.manifest('main', { spec: {} }));
   stored = JSON.stringify([shop, await t.until(Deployment, 'web', ({ spec }) => spec?.minReadySeconds)]);
 }, 60_000);

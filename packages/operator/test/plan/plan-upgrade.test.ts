@@ -10,11 +10,12 @@ import {
   Operator,
   RaftConfig,
 } from '@k8sop/operator';
-import { type OperatorTest, type Plan, planUpdate, testOperator } from '@k8sop/operator/testing';
+import { type OperatorTest, type Plan, planUpdate } from '@k8sop/operator/testing';
 import type { AnyKind } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Converter } from '../../src/webhooks/conversion/converter.ts';
+import { testOperator } from '../test-operator.ts';
 
 const names = { group: 'example.com', kind: 'Site' } as const;
 const status = Type.Object({ conditions: Type.Optional(Conditions()) });
@@ -103,7 +104,7 @@ describe("the operator's own manifests", () => {
     });
     const release = (version: string) =>
       new Operator<AnyKind>(Site).owns(Job).reconcile(async (ctx) => void (await ctx.apply(labelled(version))));
-    await using t = await testOperator(release('1'), { within: '30s' });
+    await using t = await testOperator(release('1'));
     const shop = await t.apply(Site.manifest('shop', { spec: { domain: 'shop.example' } }));
     const old = Object(structuredClone(await t.until(Job, 'shop')));
     old.spec.template.metadata.creationTimestamp = null;
@@ -225,7 +226,7 @@ describe('with a running cluster', () => {
   let t: OperatorTest;
 
   beforeAll(async () => {
-    t = await testOperator(scheduler(), { within: '30s' });
+    t = await testOperator(scheduler());
     await t.apply(Site.manifest('shop', { spec: { domain: 'shop.example' } }));
     await t.until(Job, 'report-0');
     const apiVersion = 'admissionregistration.k8s.io/v1';

@@ -6,9 +6,10 @@ import { startApiServer } from '@k8sop/apiserver';
 import { ConfigMap, Container, Deployment, Job, Secret, Service } from '@k8sop/builders';
 import { CustomResourceDefinition, ValidatingWebhookConfiguration } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, type KubeObject, Manager, Operator } from '@k8sop/operator';
-import { type OperatorTest, type Plan, planUpdate, testOperator } from '@k8sop/operator/testing';
+import { type OperatorTest, type Plan, planUpdate } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const names = { group: 'example.com', version: 'v1', kind: 'Shop' } as const;
 const status = Type.Object({ count: Type.Optional(Type.Integer()) });
@@ -45,7 +46,7 @@ const lines = ({ findings }: Plan): readonly string[] =>
 
 let t: OperatorTest;
 beforeAll(async () => {
-  t = await testOperator(version(installed), { workloads: true, within: '30s' });
+  t = await testOperator(version(installed), { workloads: true });
   await t.apply(Shop.manifest('a', { spec: { replicas: 2 } }));
   await t.apply(Shop.manifest('b', { spec: { replicas: 0, legacy: true } }));
   for (const name of ['a', 'b']) await t.until(Job, name, (one) => one.status?.completionTime);
@@ -354,7 +355,7 @@ describe('versions', () => {
 
 describe('what cannot be predicted', () => {
   it('names a kind that it may not read, and continues', async () => {
-    await using cluster = await testOperator(version(installed), { within: '30s' });
+    await using cluster = await testOperator(version(installed));
     await cluster.apply(Shop.manifest('a', { spec: { replicas: 1 } }));
     await cluster.until(Secret, 'a');
     cluster.api.deny('tester', [{ resources: ['secrets'] }]);

@@ -1,9 +1,10 @@
 /** What a test's cluster lacks unless the test asks for it. */
 import { ConfigMap, kindToken, Namespace, ServiceAccount } from '@k8sop/builders/kinds';
 import { type AnyKind, customResource, Operator } from '@k8sop/operator';
-import { checkRecovery, checkSpecs, testOperator } from '@k8sop/operator/testing';
+import { checkRecovery, checkSpecs } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const Tenant = customResource({
   group: 'example.com',

@@ -1,8 +1,9 @@
 /** `ctx.replicated` under `testOperator` and the checks. */
 import { customResource, Operator, RaftConfig, type ReplicatedState } from '@k8sop/operator';
-import { checkRecovery, checkSpecs, testOperator } from '@k8sop/operator/testing';
+import { checkRecovery, checkSpecs } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const spec = Type.Object({ urgent: Type.Boolean() });
 const status = Type.Object({ seen: Type.Boolean() });

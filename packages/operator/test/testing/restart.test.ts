@@ -1,10 +1,10 @@
 /** `t.restart()`: a crash of the operator in an ordinary test. */
 import { ConfigMap } from '@k8sop/builders/kinds';
 import { customResource, Operator } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { PrometheusMetrics } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const Note = customResource({ group: 'example.com', version: 'v1', kind: 'Note', spec: Type.Object({}) });
 const note = (name: string) => Note.manifest(name, { spec: {} });

@@ -12,9 +12,9 @@ import {
   Service,
 } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, Manager, type ObjectOf, Operator } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const Note = customResource({
   group: 'example.com',

@@ -23,7 +23,6 @@ import {
   RaftConfig,
   type Validator,
 } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { noMetrics, silentLogger } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
@@ -31,6 +30,7 @@ import { partsOf } from '../../src/operator-settings.ts';
 import { reviewHandler } from '../../src/webhooks/server/reviews.ts';
 import { convertedDatabase, databaseOperator, DatabaseV2 } from '../fixtures/databases.ts';
 import { CapturedLog } from '../running-operator.ts';
+import { testOperator } from '../test-operator.ts';
 
 const options = { within: '30s', rights: 'manifests' } as const;
 const Collector = customResource({

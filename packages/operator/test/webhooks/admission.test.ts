@@ -2,7 +2,7 @@
 import { ConfigMap } from '@k8sop/builders';
 import { Event } from '@k8sop/builders/kinds';
 import { customResource, Operator, type Validator } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { noMetrics, silentLogger } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
@@ -10,6 +10,7 @@ import { partsOf } from '../../src/operator-settings.ts';
 import { reviewHandler } from '../../src/webhooks/server/reviews.ts';
 import { ApiClient } from '../api-client.ts';
 import { convertedDatabase, databaseOperator, DatabaseV2, guardedOperator } from '../fixtures/databases.ts';
+import { testOperator } from '../test-operator.ts';
 
 const within = '30s';
 const Database = convertedDatabase();

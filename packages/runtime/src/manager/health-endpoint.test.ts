@@ -91,9 +91,7 @@ describe('probes', () => {
     const ended = idleSockets.map((socket) => once(socket, 'close'));
     await Promise.all(idleSockets.map((socket) => once(socket, 'connect')));
     expect(await get('/healthz')).toMatchObject({ status: 200 });
-    const begun = performance.now();
-    await Promise.all(ended);
-    expect(performance.now() - begun).toBeLessThan(20_000);
+    await Promise.all(ended); // Node's own limit is a minute or more, which exceeds the test's timeout
   });
 
   it('fails to start on a port in use', async () => {

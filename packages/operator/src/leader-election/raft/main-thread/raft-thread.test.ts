@@ -35,9 +35,8 @@ describe('a consensus thread that has ended', () => {
     const { thread } = await RaftThread.open(settings, listener);
     await thread.start(undefined);
     await expect(thread.identify(2, 300)).resolves.toBeUndefined();
-    const askedMs = performance.now();
-    await thread[Symbol.asyncDispose]();
-    expect(performance.now() - askedMs).toBeLessThan(5_000); // the kernel itself gives up after two minutes
+    // The kernel gives up after two minutes, so a thread that waits for it exceeds the test's timeout.
+    await expect(thread[Symbol.asyncDispose]()).resolves.toBeUndefined();
   });
 });
 
