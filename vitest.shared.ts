@@ -9,6 +9,7 @@ export const fromSources = { resolve: { conditions }, ssr: { resolve: { conditio
 
 export const testOptions = {
   env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/compile') }, // for programs run from source
+  setupFiles: ['seed-properties', 'restore-globals'].map((name) => join(import.meta.dirname, `scripts/${name}.ts`)),
   maxWorkers: 3, // on two cores: tests mostly wait for sockets and processes
   testTimeout: 60_000, // ends what hangs; a slow machine is not a failure
   hookTimeout: 60_000,
@@ -19,9 +20,9 @@ export const testOptions = {
 export const isolatedPackages = ['raft-grpc', 'raft-level'];
 
 /** All other files share workers, because loading the packages takes longer than most tests. */
-export const sharedWorkers = { isolate: false, setupFiles: [join(import.meta.dirname, 'scripts/restore-globals.ts')] };
+export const sharedWorkers = { isolate: false };
 
-/** The configuration of a package's `test` script: the files of `npm test` that are in its folder. */
+/** The configuration of a package's `test` script: the files of `npm test` and `npm run test:integration` that are in its folder. */
 export function fastTestsOf(folder: string, include = ['**/*.test.ts']): ViteUserConfig {
   const workers = isolatedPackages.includes(basename(folder)) ? {} : sharedWorkers;
   const exclude = ['**/*.{e2e,conformance}.test.ts', '**/node_modules/**'];

@@ -1,4 +1,4 @@
-/** `verify.mjs fast|e2e [FILTER…]`: one tier of tests, once everything is built. Its static checks run beside it, at a lower priority. */
+/** `verify.mjs fast|integration|e2e [FILTER…]`: one tier of tests. Its static checks run beside it, at a lower priority. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
@@ -18,7 +18,7 @@ const reporters = ['minimal', './scripts/progress-reporter.ts', 'json'].map((nam
 const options = [`--project=${tier}*`, ...reporters, `--outputFile.json=${report}`];
 const tests = spawn('vitest', ['run', ...options, ...filters], {
   stdio: 'inherit',
-  env: { ...process.env, K8SOP_TEST_BUILT: 'yes' },
+  env: { ...process.env, K8SOP_TEST_BUILT: tier === 'fast' ? 'no' : 'yes' }, // the other tiers build first
 });
 const [testCode] = await once(tests, 'close');
 const [checkCode] = await checked;

@@ -29,6 +29,8 @@ jobs:
           - sim -- recovery
           - sim -- papers
           - mutants
+          - test
+          - test:integration
           - test:starts
           - test:versions
     steps:
@@ -39,6 +41,8 @@ jobs:
       - uses: ./.github/actions/set-up
       - name: Allow the namespaces in which tests run control planes
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Draw a seed for the property tests
+        run: echo "K8SOP_TEST_SEED=$((RANDOM * 32768 + RANDOM))" | tee -a "$GITHUB_ENV"
       - run: npm run ${{ matrix.script }}
 
   audit:

@@ -1,6 +1,6 @@
 /**
  * Where the processes of an experiment find the packages: in their sources or built, as the process that starts them. Vitest uses
- * sources; `npm test` has built the packages before, and built ones start in half the time.
+ * sources; the slower tiers have built the packages before, and built ones start in half the time.
  */
 import { join } from 'node:path';
 
