@@ -13,6 +13,7 @@ export const operator = new Operator(Cache)
     await ctx.setCondition({ type: 'Ready', status: 'True', reason: 'Applied' });
   })
   .withFinalizer('cleanup.takeover.example.com')
+  .adoptExisting(false)
   .adoptFrom({ fieldManagers: ['manager'], conditions: ['Available'] })
   .deployAs('cache-operator')
   .withLeaderElection(new LeaseElection('86f835c3.example.com').namespace('cache-system'));

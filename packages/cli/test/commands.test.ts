@@ -209,4 +209,9 @@ spec:
     expect(await create('regions', '--kind', 'Region')).toMatchObject({ code: 0, err: '' });
     expect(await readFile(join(folder, 'regions/src/operator.ts'), 'utf8')).toContain('new Operator(Region)');
   }, 120_000);
+
+  it('turns adoption off', async () => {
+    await create('strict');
+    expect(await readFile(join(folder, 'strict/src/operator.ts'), 'utf8')).toContain('\n  .adoptExisting(false)\n');
+  }, 120_000);
 });

@@ -64,6 +64,7 @@ export const operator = new ${Class}(${name})
   .reconcile(async (ctx) => {
     await ctx.event('Reconciled', \`generation \${ctx.resource.metadata.generation}\`);
   })
+  .adoptExisting(false)
   .deployAs('${project}')
   .withLeaderElection(${election});
 `;

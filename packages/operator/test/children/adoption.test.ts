@@ -18,12 +18,14 @@ const firstError = async (log: CapturedLog): Promise<unknown> =>
 
 describe('an object of a user', { timeout: 60_000 }, () => {
   it.each([
-    { when: 'by default', operator: sites(applyPages) },
+    { when: 'by default', type: 'Warning', operator: sites(applyPages) },
+    { when: 'where the operator allows it', type: 'Normal', operator: sites(applyPages).adoptExisting(true) },
     {
       when: 'where the apply allows it',
+      type: 'Normal',
       operator: sites(async (ctx) => void (await ctx.apply(map('a'), { adoptExisting: true }))).adoptExisting(false),
     },
-  ])('is adopted $when, with one event and one warning', async ({ operator }) => {
+  ])('is adopted $when, with one $type event and one warning in the log', async ({ operator, type }) => {
     const log = new CapturedLog();
     await using t = await testOperator(operator.logger(log.logger()), options);
     await t.apply(map('a'));
@@ -34,7 +36,7 @@ describe('an object of a user', { timeout: 60_000 }, () => {
       { level: 'warn', object: 'default/a' },
     ]);
     expect(await t.list(Event)).toMatchObject([
-      { reason: 'Adopted', note: expect.stringContaining('ConfigMap default/a') },
+      { type, reason: 'Adopted', note: expect.stringContaining('ConfigMap default/a') },
     ]);
   });
 

@@ -56,7 +56,7 @@ it('applies a kept child of a named kind in another namespace without a finalize
   expect(t.rbac().missing).toEqual([]);
 });
 
-it('says in the event Adopted that a kept child outlives its owner', async () => {
+it('says in a Normal event Adopted that a kept child outlives its owner', async () => {
   const operator = new Operator<AnyKind>(Bundle).owns(ConfigMap).reconcile(async (ctx) => {
     await ctx.apply(map('data', keep));
   });
@@ -64,6 +64,7 @@ it('says in the event Adopted that a kept child outlives its owner', async () =>
   await t.apply(map('data'));
   await t.apply(bundle('a', []));
   await untilEvent(t, 'adopted the existing ConfigMap default/data; it is kept, so it will outlive this Bundle');
+  expect(await t.list(Event)).toMatchObject([{ type: 'Normal', reason: 'Adopted' }]);
   await remove(t, 'a');
   expect(await t.get(ConfigMap, 'data')).toBeDefined();
 });

@@ -168,3 +168,17 @@ it('names the missing status subresource of an imported CRD when RBAC forbids se
   const { findings } = await planUpdate(operator, { from: { api }, for: '1s' });
   expect(findings.map(({ summary }) => summary)).toEqual([expect.stringContaining('Site has no status subresource')]);
 });
+
+it('the plan reports a child without an owner reference until adoption is on', async () => {
+  const child = ConfigMap.manifest('main', { metadata: { namespace: 'default' }, data: { a: '1' } });
+  const operator = new Operator(kindWithCrd(crdOf(), 'v2')).owns(ConfigMap).reconcile(async (ctx) => {
+    await ctx.apply(child);
+  });
+  await using api = await startApiServer({ objects: [crdOf(), site, child] });
+  const failures = async (adopts: boolean): Promise<string[]> => {
+    const { findings } = await planUpdate(operator.adoptExisting(adopts), { from: { api }, for: '1s' });
+    return findings.filter(({ action }) => action === 'fails').map(({ summary }) => summary);
+  };
+  expect(await failures(false)).toEqual([expect.stringContaining('adoption is off')]);
+  expect(await failures(true)).toEqual([]);
+});

@@ -38,6 +38,8 @@ export interface ChildPlan {
   readonly inventory: 'groups' | 'keys' | undefined;
   /** Which existing objects may become the child. */
   readonly claims: 'own' | 'any';
+  /** Whether the operator or the apply has set `adoptExisting`. */
+  readonly isAdoptionChosen: boolean;
   /** Whether the apply fails if it may not read the object. Only a read leads to the admission, which stores the entry of `groups`. */
   readonly mustRead: boolean;
   readonly onImmutable: OnImmutable;
@@ -55,6 +57,7 @@ export function planChild({ spec, owner, manifest, options, live }: ChildFacts):
     isOursToDelete,
     inventory: isInGroups ? 'groups' : isOursToDelete ? 'keys' : undefined,
     claims: adoptExisting ? 'any' : 'own',
+    isAdoptionChosen: (options.adoptExisting ?? spec.adoptExisting) !== undefined,
     mustRead: !adoptExisting || isInGroups,
     onImmutable,
   };

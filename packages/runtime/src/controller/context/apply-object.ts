@@ -126,7 +126,7 @@ export class ObjectApplier {
     const object = await this.#children.kept.afterApply({ kind, seen: applied.object }, keeps);
     if (child.onImmutable !== 'fail') replacement.created(object);
     if (!isWatchedWhole(spec, kind)) formerChildren.note(object);
-    if (applied.takeover !== undefined) await this.#reportTakeover(object, applied.takeover);
+    if (applied.takeover !== undefined) await this.#reportTakeover(object, applied.takeover, child);
     advice.onChild(kind);
     const missed = advice.missedSelectors(kind, object);
     if (missed.length > 0) await this.#reportUnwatched(object, missed);
@@ -201,7 +201,7 @@ export class ObjectApplier {
     await this.#reconcile.ctx.warning('ChildNotWatched', `${child.kind} ${keyTextOf(child)} ${problem}; ${remedy}`);
   }
 
-  async #reportTakeover(child: KubeObject, takeover: Takeover): Promise<void> {
+  async #reportTakeover(child: KubeObject, takeover: Takeover, { isAdoptionChosen }: PlannedChild): Promise<void> {
     const fields = { kind: child.kind, object: keyTextOf(child) };
     if (takeover === 'reclaimed') {
       this.#reconcile.ctx.log.info('reclaimed a child that had lost its owner', fields);
@@ -211,10 +211,9 @@ export class ObjectApplier {
     const fate = (owner: string): string =>
       isKept(child) ? `it is kept, so it will outlive ${owner}` : `it will be deleted with ${owner}`;
     this.#reconcile.ctx.log.warn(`adopted an existing object; ${fate('its new owner')}`, { ...fields, remedy });
-    await this.#reconcile.ctx.event(
-      'Adopted',
-      `adopted the existing ${fields.kind} ${fields.object}; ${fate(`this ${this.#object.kind}`)}`,
-    );
+    const message = `adopted the existing ${fields.kind} ${fields.object}; ${fate(`this ${this.#object.kind}`)}`;
+    if (isAdoptionChosen || isKept(child)) await this.#reconcile.ctx.event('Adopted', message);
+    else await this.#reconcile.ctx.warning('Adopted', message);
   }
 
   async #inherited(kind: ResourceKind, key: ObjectKey): Promise<KubeObject | undefined> {
