@@ -10,6 +10,7 @@ import { Fluent } from './fluent.ts';
 import { ArgumentError, type GuardedCalls, show } from './guard-calls.ts';
 import type { Kind, KubeObject, ObjectMeta } from './kinds/kind.ts';
 import { type ManifestBodyArgs, manifestOf } from './kinds/kind-token.ts';
+import type { Model } from './kinds/model.ts';
 import { recordOf, type StringEntries } from './meta/string-map.ts';
 import { type Optional, overlay } from './overlay.ts';
 import { toYaml } from './render/yaml.ts';
@@ -77,6 +78,18 @@ export abstract class ClusterManifest<T extends KubeObject, M extends string = n
    */
   toYAML(): string {
     return toYaml(this.toJSON());
+  }
+
+  /**
+   * Like `lift`, and supplies the identity that an item of a list or an embedded template lacks. Not for kinds whose client-node
+   * models rename keys, such as `_from`.
+   */
+  protected withModel(model: Model<T>): this {
+    const { apiVersion, kind } = this.constructor as unknown as Kind<T>;
+    const lifted = this.lift(model as T); // each output turns Dates into strings
+    return lifted.change({
+      fields: overlay<Partial<T>>({ apiVersion, kind, metadata: {} } as Partial<T>, lifted.state.fields),
+    });
   }
 
   /** Metadata as typed calls left it. */

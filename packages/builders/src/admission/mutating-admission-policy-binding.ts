@@ -1,5 +1,6 @@
 /** MutatingAdmissionPolicyBinding: puts a policy into effect. */
 import type { V1MutatingAdmissionPolicyBinding } from '../gen/admissionregistration.k8s.io/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import type { Named } from '../manifest.ts';
 import { AdmissionPolicyBinding } from './admission-policy-binding.ts';
 
@@ -21,8 +22,8 @@ export class MutatingAdmissionPolicyBinding extends AdmissionPolicyBinding<V1Mut
     super(name, policy);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1MutatingAdmissionPolicyBinding): MutatingAdmissionPolicyBinding {
-    return new MutatingAdmissionPolicyBinding('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1MutatingAdmissionPolicyBinding>): MutatingAdmissionPolicyBinding {
+    return new MutatingAdmissionPolicyBinding('').withModel(object);
   }
 }

@@ -1,6 +1,7 @@
 /** MutatingAdmissionPolicy: changes that CEL expressions make to objects before they are stored. */
 import type { Report } from '../builder-error.ts';
 import type { V1MutatingAdmissionPolicy, V1Mutation } from '../gen/admissionregistration.k8s.io/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import { AdmissionPolicy } from './admission-policy.ts';
@@ -28,9 +29,9 @@ export class MutatingAdmissionPolicy extends AdmissionPolicy<V1MutatingAdmission
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1MutatingAdmissionPolicy): MutatingAdmissionPolicy {
-    return new MutatingAdmissionPolicy('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1MutatingAdmissionPolicy>): MutatingAdmissionPolicy {
+    return new MutatingAdmissionPolicy('').withModel(object);
   }
 
   /** Adds a CEL expression that returns an apply configuration, which is merged into the object. */

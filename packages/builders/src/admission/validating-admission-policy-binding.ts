@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkDuplicates } from '../check/duplicates.ts';
 import type { V1ValidatingAdmissionPolicyBinding } from '../gen/admissionregistration.k8s.io/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { Named } from '../manifest.ts';
 import { AdmissionPolicyBinding } from './admission-policy-binding.ts';
@@ -27,9 +28,9 @@ export class ValidatingAdmissionPolicyBinding extends AdmissionPolicyBinding<V1V
     super(name, policy);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1ValidatingAdmissionPolicyBinding): ValidatingAdmissionPolicyBinding {
-    return new ValidatingAdmissionPolicyBinding('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1ValidatingAdmissionPolicyBinding>): ValidatingAdmissionPolicyBinding {
+    return new ValidatingAdmissionPolicyBinding('').withModel(object);
   }
 
   /** The actions on a violation. Replaces the earlier value. `'Deny'` and `'Warn'` exclude each other. @default ['Deny'] */

@@ -1,6 +1,7 @@
 /** ValidatingAdmissionPolicy: CEL expressions that objects must satisfy, without a webhook. */
 import type { Report } from '../builder-error.ts';
 import type { V1ValidatingAdmissionPolicy, V1Validation } from '../gen/admissionregistration.k8s.io/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import { AdmissionPolicy } from './admission-policy.ts';
@@ -30,9 +31,9 @@ export class ValidatingAdmissionPolicy extends AdmissionPolicy<V1ValidatingAdmis
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1ValidatingAdmissionPolicy): ValidatingAdmissionPolicy {
-    return new ValidatingAdmissionPolicy('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1ValidatingAdmissionPolicy>): ValidatingAdmissionPolicy {
+    return new ValidatingAdmissionPolicy('').withModel(object);
   }
 
   /** Adds a CEL expression that must be true, with the message for a violation. */

@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkDuplicates } from '../check/duplicates.ts';
 import type { V1ValidatingWebhookConfiguration } from '../gen/admissionregistration.k8s.io/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import { ClusterManifest } from '../manifest.ts';
 import { appended } from '../overlay.ts';
@@ -28,9 +29,9 @@ export class ValidatingWebhookConfiguration extends ClusterManifest<V1Validating
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1ValidatingWebhookConfiguration): ValidatingWebhookConfiguration {
-    return new ValidatingWebhookConfiguration('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1ValidatingWebhookConfiguration>): ValidatingWebhookConfiguration {
+    return new ValidatingWebhookConfiguration('').withModel(object);
   }
 
   /** Adds a webhook. */

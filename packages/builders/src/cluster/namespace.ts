@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { dnsLabel, type NameRule } from '../check/names.ts';
 import type { V1Namespace } from '../gen/core/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { ClusterManifest } from '../manifest.ts';
 
@@ -34,9 +35,9 @@ export class Namespace extends ClusterManifest<V1Namespace> {
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1Namespace): Namespace {
-    return new Namespace('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1Namespace>): Namespace {
+    return new Namespace('').withModel(object);
   }
 
   /**

@@ -3,6 +3,7 @@ import type { Report } from '../builder-error.ts';
 import { checkWhole } from '../check/numbers.ts';
 import type { V1PriorityClass } from '../gen/scheduling.k8s.io/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { ClusterManifest } from '../manifest.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
 
@@ -30,8 +31,8 @@ class PriorityClassBuilder<M extends PriorityClassCalls = PriorityClassCalls> ex
     super(name);
   }
 
-  static from(object: V1PriorityClass): PriorityClass<never> {
-    return attempt('PriorityClass.from()', () => new PriorityClassBuilder<never>('').lift(object));
+  static from(object: Model<V1PriorityClass>): PriorityClass<never> {
+    return attempt('PriorityClass.from()', () => new PriorityClassBuilder<never>('').withModel(object));
   }
 
   /** The priority; pods with a higher one are scheduled first. At most 1,000,000,000. Immutable. */
@@ -75,6 +76,6 @@ class PriorityClassBuilder<M extends PriorityClassCalls = PriorityClassCalls> ex
 export type PriorityClass<M extends PriorityClassCalls = PriorityClassCalls> = PriorityClassBuilder<M>;
 export const PriorityClass: KindToken<V1PriorityClass> & {
   new (name: string): PriorityClass;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1PriorityClass): PriorityClass<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1PriorityClass>): PriorityClass<never>;
 } = PriorityClassBuilder as never;

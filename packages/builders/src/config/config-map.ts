@@ -4,6 +4,7 @@ import { checkConfigData } from '../check/config-data.ts';
 import type { V1ConfigMap } from '../gen/core/v1.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { base64, utf8 } from '../values/base64.ts';
 import { type DataArguments, dataEntries } from './data-entries.ts';
@@ -24,8 +25,8 @@ class ConfigMapBuilder<K extends string = never> extends NamespacedManifest<V1Co
     super(name);
   }
 
-  static from(object: V1ConfigMap): ConfigMap<string> {
-    return new ConfigMapBuilder<string>('').lift(object);
+  static from(object: Model<V1ConfigMap>): ConfigMap<string> {
+    return new ConfigMapBuilder<string>('').withModel(object);
   }
 
   /** Adds every entry of a record. A key that exists is replaced. */
@@ -77,6 +78,6 @@ class ConfigMapBuilder<K extends string = never> extends NamespacedManifest<V1Co
 export type ConfigMap<K extends string = never> = ConfigMapBuilder<K>;
 export const ConfigMap: KindToken<V1ConfigMap> & {
   new (name: string): ConfigMap;
-  /** Wraps an existing manifest. Containers may then refer to any key. */
-  from(object: V1ConfigMap): ConfigMap<string>;
+  /** Wraps a manifest or a client-node model. Containers may then refer to any key. */
+  from(object: Model<V1ConfigMap>): ConfigMap<string>;
 } = ConfigMapBuilder as never;

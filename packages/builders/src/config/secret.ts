@@ -3,6 +3,7 @@ import type { Report } from '../builder-error.ts';
 import { checkConfigData } from '../check/config-data.ts';
 import type { V1Secret } from '../gen/core/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { base64 } from '../values/base64.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
@@ -75,8 +76,8 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
     return new SecretBuilder(name).type('kubernetes.io/tls').data('tls.crt', certificate).data('tls.key', key);
   }
 
-  static from(object: V1Secret): Secret<string> {
-    return new SecretBuilder<string>('').lift(object);
+  static from(object: Model<V1Secret>): Secret<string> {
+    return new SecretBuilder<string>('').withModel(object);
   }
 
   /** Adds every entry of a record. Pass plain values: the builder encodes them as base64. */
@@ -151,6 +152,6 @@ export const Secret: KindToken<V1Secret> & {
   dockerConfig(name: string, config: string | Readonly<Record<string, unknown>>): Secret<'.dockerconfigjson'>;
   /** A certificate chain and its key, both PEM. */
   tls(name: string, certificate: string | Uint8Array, key: string | Uint8Array): Secret<'tls.crt' | 'tls.key'>;
-  /** Wraps an existing manifest. Containers may then refer to any key. */
-  from(object: V1Secret): Secret<string>;
+  /** Wraps a manifest or a client-node model. Containers may then refer to any key. */
+  from(object: Model<V1Secret>): Secret<string>;
 } = SecretBuilder as never;

@@ -4,6 +4,7 @@ import { checkName, domainPath } from '../check/names.ts';
 import type { V1IngressClass, V1IngressClassParametersReference } from '../gen/networking.k8s.io/v1.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { ClusterManifest } from '../manifest.ts';
 
 /** Calls an IngressClass needs. */
@@ -22,8 +23,8 @@ class IngressClassBuilder<M extends IngressClassCalls = IngressClassCalls> exten
     super(name);
   }
 
-  static from(object: V1IngressClass): IngressClass<never> {
-    return new IngressClassBuilder<never>('').lift(object);
+  static from(object: Model<V1IngressClass>): IngressClass<never> {
+    return new IngressClassBuilder<never>('').withModel(object);
   }
 
   /** Name of the controller, such as `k8s.io/ingress-nginx`. Immutable. */
@@ -64,6 +65,6 @@ class IngressClassBuilder<M extends IngressClassCalls = IngressClassCalls> exten
 export type IngressClass<M extends IngressClassCalls = IngressClassCalls> = IngressClassBuilder<M>;
 export const IngressClass: KindToken<V1IngressClass> & {
   new (name: string): IngressClass;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1IngressClass): IngressClass<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1IngressClass>): IngressClass<never>;
 } = IngressClassBuilder as never;

@@ -4,6 +4,7 @@ import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { checkIngress } from '../check/ingress.ts';
 import type { V1Ingress } from '../gen/networking.k8s.io/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { nameOf, type Named, NamespacedManifest } from '../manifest.ts';
 import { type IngressRule, serviceBackend, type ServicePortRef, type ServiceRef } from './ingress-rule.ts';
 
@@ -28,9 +29,9 @@ export class Ingress extends NamespacedManifest<V1Ingress> {
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1Ingress): Ingress {
-    return new Ingress('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1Ingress>): Ingress {
+    return new Ingress('').withModel(object);
   }
 
   /** The IngressClass, by name or builder. @default the cluster's default class */

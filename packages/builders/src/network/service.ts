@@ -3,6 +3,7 @@ import type { Report } from '../builder-error.ts';
 import { checkService } from '../check/service.ts';
 import type { V1Service, V1ServicePort, V1ServiceSpec } from '../gen/core/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { dnsLabel, type NameRule } from '../check/names.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
@@ -41,8 +42,8 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
     super(name);
   }
 
-  static from(object: V1Service): Service<never> {
-    return new ServiceBuilder<never>('').lift(object);
+  static from(object: Model<V1Service>): Service<never> {
+    return new ServiceBuilder<never>('').withModel(object);
   }
 
   static for(workload: SelectingWorkload, name?: string): Service<never> {
@@ -66,6 +67,11 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
   /** Serves a port; a second call for the same port and protocol replaces the first. `target` may be a port name. */
   port(port: number, target?: Target, options: ServicePortOptions = {}): Service<Exclude<M, '.port()'>> {
     return this.withPort({ port, ...(target !== undefined && { targetPort: target }), ...optionsOf(options) }) as never;
+  }
+
+  /** Serves each port of a list, as `.port()` does. The items have the fields of `spec.ports`. */
+  ports(ports: readonly V1ServicePort[]): Service<Exclude<M, '.port()'>> {
+    return listOf(ports).reduce((service: this, port) => service.withPort({ ...optionsOf(port) }), this) as never;
   }
 
   /** Serves a port that forwards to a different target port. */
@@ -208,8 +214,8 @@ export const Service: KindToken<V1Service> & {
   new (name: string): Service;
   /** A service for a workload: its name, namespace, selector and container ports; named ports keep their names. */
   for(workload: SelectingWorkload, name?: string): Service<never>;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1Service): Service<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1Service>): Service<never>;
 } = ServiceBuilder as never;
 
 function keyOf({ port, protocol = 'TCP' }: V1ServicePort): string {

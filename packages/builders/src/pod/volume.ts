@@ -3,6 +3,7 @@ import type { Report } from '../builder-error.ts';
 import { checkName, dnsLabel } from '../check/names.ts';
 import { Fluent } from '../fluent.ts';
 import type { V1KeyToPath, V1PersistentVolumeClaim, V1Volume } from '../gen/core/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { nameOf, type Named } from '../manifest.ts';
 import { type FileMode, fileMode } from '../values/file-mode.ts';
 import { type Quantity, quantityText } from '../values/quantity.ts';
@@ -188,8 +189,8 @@ export class Volume extends Fluent<V1Volume> {
   }
 
   /** Wraps a plain volume, which may have any source. */
-  static from(volume: V1Volume): Volume {
-    return new Volume('', {}).lift(volume);
+  static from(volume: Model<V1Volume>): Volume {
+    return new Volume('', {}).lift(volume as V1Volume); // each output turns Dates into strings
   }
 
   protected override check(volume: V1Volume, report: Report): void {

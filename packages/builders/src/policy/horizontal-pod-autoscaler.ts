@@ -9,6 +9,7 @@ import type {
   V2MetricSpec,
 } from '../gen/autoscaling/v2.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
@@ -31,8 +32,8 @@ class HorizontalPodAutoscalerBuilder<
     super(name);
   }
 
-  static from(object: V2HorizontalPodAutoscaler): HorizontalPodAutoscaler<never> {
-    return new HorizontalPodAutoscalerBuilder<never>('').lift(object);
+  static from(object: Model<V2HorizontalPodAutoscaler>): HorizontalPodAutoscaler<never> {
+    return new HorizontalPodAutoscalerBuilder<never>('').withModel(object);
   }
 
   static for(workload: SelectingWorkload, name?: string): HorizontalPodAutoscaler<'.maxReplicas()'> {
@@ -112,6 +113,6 @@ export const HorizontalPodAutoscaler: KindToken<V2HorizontalPodAutoscaler> & {
   new (name: string): HorizontalPodAutoscaler;
   /** An autoscaler for a workload: its name and namespace, and the workload as target. */
   for(workload: SelectingWorkload, name?: string): HorizontalPodAutoscaler<'.maxReplicas()'>;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V2HorizontalPodAutoscaler): HorizontalPodAutoscaler<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V2HorizontalPodAutoscaler>): HorizontalPodAutoscaler<never>;
 } = HorizontalPodAutoscalerBuilder as never;

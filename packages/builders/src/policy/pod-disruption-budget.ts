@@ -3,6 +3,7 @@ import type { Report } from '../builder-error.ts';
 import { checkSelector } from '../check/label-syntax.ts';
 import { checkPodCount } from '../check/rolling-update.ts';
 import type { V1PodDisruptionBudget } from '../gen/policy/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
@@ -34,9 +35,9 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1PodDisruptionBudget): PodDisruptionBudget {
-    return new PodDisruptionBudget('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1PodDisruptionBudget>): PodDisruptionBudget {
+    return new PodDisruptionBudget('').withModel(object);
   }
 
   /** A budget for the pods of a workload: its name, namespace and selector. */

@@ -2,6 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import { checkQuantity } from '../check/resources.ts';
 import type { V1ResourceQuota, V1ResourceQuotaSpec } from '../gen/core/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { appended } from '../overlay.ts';
@@ -36,9 +37,9 @@ export class ResourceQuota extends NamespacedManifest<V1ResourceQuota> {
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1ResourceQuota): ResourceQuota {
-    return new ResourceQuota('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1ResourceQuota>): ResourceQuota {
+    return new ResourceQuota('').withModel(object);
   }
 
   /** Adds limits by resource, such as `requests.cpu`, `pods` or `count/jobs.batch`. A resource that exists is replaced. */

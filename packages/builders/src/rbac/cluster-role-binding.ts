@@ -6,6 +6,7 @@ import { type NameRule, pathSegment } from '../check/names.ts';
 import { checkBinding } from '../check/rbac.ts';
 import type { RbacV1Subject, V1ClusterRoleBinding } from '../gen/rbac.authorization.k8s.io/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { ClusterManifest, type Named } from '../manifest.ts';
 import { accountSubject, type AccountRef, identitySubject, roleReference } from './subjects.ts';
 
@@ -28,8 +29,8 @@ class ClusterRoleBindingBuilder<M extends ClusterRoleBindingCalls = ClusterRoleB
     super(name, role === undefined ? {} : { roleRef: roleReference('ClusterRole', role) });
   }
 
-  static from(object: V1ClusterRoleBinding): ClusterRoleBinding<never> {
-    return new ClusterRoleBindingBuilder<never>('').lift(object);
+  static from(object: Model<V1ClusterRoleBinding>): ClusterRoleBinding<never> {
+    return new ClusterRoleBindingBuilder<never>('').withModel(object);
   }
 
   /** Binds a ClusterRole, by name or builder. Immutable. */
@@ -81,6 +82,6 @@ export type ClusterRoleBinding<M extends ClusterRoleBindingCalls = ClusterRoleBi
 export const ClusterRoleBinding: KindToken<V1ClusterRoleBinding> & {
   new (name: string): ClusterRoleBinding;
   new (name: string, role: Named): ClusterRoleBinding<never>;
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  from(object: V1ClusterRoleBinding): ClusterRoleBinding<never>;
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  from(object: Model<V1ClusterRoleBinding>): ClusterRoleBinding<never>;
 } = ClusterRoleBindingBuilder as never;

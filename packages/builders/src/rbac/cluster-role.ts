@@ -6,6 +6,7 @@ import { checkSelector } from '../check/label-syntax.ts';
 import { type NameRule, pathSegment } from '../check/names.ts';
 import { checkRule } from '../check/rbac.ts';
 import type { V1ClusterRole } from '../gen/rbac.authorization.k8s.io/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { ClusterManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import type { PolicyRule } from './policy-rule.ts';
@@ -31,9 +32,9 @@ export class ClusterRole extends ClusterManifest<V1ClusterRole> {
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1ClusterRole): ClusterRole {
-    return new ClusterRole('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1ClusterRole>): ClusterRole {
+    return new ClusterRole('').withModel(object);
   }
 
   /** Adds a rule. */

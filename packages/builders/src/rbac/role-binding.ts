@@ -6,6 +6,7 @@ import { type NameRule, pathSegment } from '../check/names.ts';
 import { checkBinding } from '../check/rbac.ts';
 import type { RbacV1Subject, V1RoleBinding } from '../gen/rbac.authorization.k8s.io/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { type Named, NamespacedManifest } from '../manifest.ts';
 import { accountSubject, type AccountRef, identitySubject, roleReference } from './subjects.ts';
 
@@ -29,8 +30,8 @@ class RoleBindingBuilder<M extends RoleBindingCalls = RoleBindingCalls> extends 
     return new RoleBindingBuilder(name).clusterRole(role);
   }
 
-  static from(object: V1RoleBinding): RoleBinding<never> {
-    return new RoleBindingBuilder<never>('').lift(object);
+  static from(object: Model<V1RoleBinding>): RoleBinding<never> {
+    return new RoleBindingBuilder<never>('').withModel(object);
   }
 
   /** Binds a Role of the same namespace, by name or builder. Immutable. */
@@ -95,6 +96,6 @@ export const RoleBinding: KindToken<V1RoleBinding> & {
   new (name: string, role: Named): RoleBinding<never>;
   /** A binding of a ClusterRole for one namespace. */
   toClusterRole(name: string, role: Named): RoleBinding<never>;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1RoleBinding): RoleBinding<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1RoleBinding>): RoleBinding<never>;
 } = RoleBindingBuilder as never;

@@ -5,6 +5,7 @@ import type { Report } from '../builder-error.ts';
 import { type NameRule, pathSegment } from '../check/names.ts';
 import { checkNamespacedRule, checkRule } from '../check/rbac.ts';
 import type { V1Role } from '../gen/rbac.authorization.k8s.io/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import type { PolicyRule } from './policy-rule.ts';
 
@@ -29,9 +30,9 @@ export class Role extends NamespacedManifest<V1Role> {
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1Role): Role {
-    return new Role('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1Role>): Role {
+    return new Role('').withModel(object);
   }
 
   /** Adds a rule. */

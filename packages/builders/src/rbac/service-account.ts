@@ -4,6 +4,7 @@ import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
 import { checkName, subdomain } from '../check/names.ts';
 import type { V1ServiceAccount } from '../gen/core/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { nameOf, type Named, NamespacedManifest } from '../manifest.ts';
 
 /**
@@ -27,9 +28,9 @@ export class ServiceAccount extends NamespacedManifest<V1ServiceAccount> {
     super(name);
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1ServiceAccount): ServiceAccount {
-    return new ServiceAccount('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1ServiceAccount>): ServiceAccount {
+    return new ServiceAccount('').withModel(object);
   }
 
   /** Whether the token is mounted in pods that do not set this themselves. @default true */

@@ -4,6 +4,7 @@ import { checkClaim } from '../check/claim.ts';
 import type { V1PersistentVolumeClaim, V1TypedLocalObjectReference } from '../gen/core/v1.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { nameOf, type Named, NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import { type Quantity, quantityText } from '../values/quantity.ts';
@@ -29,8 +30,8 @@ class PersistentVolumeClaimBuilder<
     super(name, storage === undefined ? {} : { spec: { resources: { requests: { storage: quantityText(storage) } } } });
   }
 
-  static from(object: V1PersistentVolumeClaim): PersistentVolumeClaim<never> {
-    return new PersistentVolumeClaimBuilder<never>('').lift(object);
+  static from(object: Model<V1PersistentVolumeClaim>): PersistentVolumeClaim<never> {
+    return new PersistentVolumeClaimBuilder<never>('').withModel(object);
   }
 
   /** Size, such as `'10Gi'`. It can grow later where the class allows it, never shrink. */
@@ -108,6 +109,6 @@ export type PersistentVolumeClaim<M extends PersistentVolumeClaimCalls = Persist
 export const PersistentVolumeClaim: KindToken<V1PersistentVolumeClaim> & {
   new (name: string): PersistentVolumeClaim;
   new <const Q extends string | number>(name: string, storage: Quantity<Q>): PersistentVolumeClaim<never>;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1PersistentVolumeClaim): PersistentVolumeClaim<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1PersistentVolumeClaim>): PersistentVolumeClaim<never>;
 } = PersistentVolumeClaimBuilder as never;

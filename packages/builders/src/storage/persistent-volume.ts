@@ -4,6 +4,7 @@ import { checkAccessModes, checkStorage } from '../check/claim.ts';
 import { checkOneOf } from '../check/one-of.ts';
 import { checkSharedSources } from '../check/volume.ts';
 import type { V1PersistentVolume, V1PersistentVolumeSpec, V1VolumeNodeAffinity } from '../gen/core/v1.ts';
+import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { ClusterManifest, nameOf, type Named } from '../manifest.ts';
 import { definitionOf } from '../schema/definitions.ts';
@@ -39,9 +40,9 @@ export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
     super(name, storage === undefined ? {} : { spec: { capacity: { storage: quantityText(storage) } } });
   }
 
-  /** Wraps an existing manifest. Keeps unknown fields. */
-  static from(object: V1PersistentVolume): PersistentVolume {
-    return new PersistentVolume('').lift(object);
+  /** Wraps a manifest or a client-node model. Keeps unknown fields. */
+  static from(object: Model<V1PersistentVolume>): PersistentVolume {
+    return new PersistentVolume('').withModel(object);
   }
 
   /** Size, such as `'10Gi'`. */

@@ -5,6 +5,7 @@ import type { Report } from '../builder-error.ts';
 import { keyProblem } from '../check/label-syntax.ts';
 import type { V1StorageClass } from '../gen/storage.k8s.io/v1.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { ClusterManifest } from '../manifest.ts';
 
 /** Calls a StorageClass needs. */
@@ -23,8 +24,8 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
     super(name);
   }
 
-  static from(object: V1StorageClass): StorageClass<never> {
-    return new StorageClassBuilder<never>('').lift(object);
+  static from(object: Model<V1StorageClass>): StorageClass<never> {
+    return new StorageClassBuilder<never>('').withModel(object);
   }
 
   /** The driver that provisions the volumes. */
@@ -82,6 +83,6 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
 export type StorageClass<M extends StorageClassCalls = StorageClassCalls> = StorageClassBuilder<M>;
 export const StorageClass: KindToken<V1StorageClass> & {
   new (name: string): StorageClass;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1StorageClass): StorageClass<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1StorageClass>): StorageClass<never>;
 } = StorageClassBuilder as never;

@@ -6,6 +6,7 @@ import { checkWhole } from '../check/numbers.ts';
 import type { V1CronJob } from '../gen/batch/v1.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import type { Container } from '../pod/container.ts';
 import { isTimeZone } from '../syntax/time-zone.ts';
 import { type DurationLike, seconds } from '../values/duration.ts';
@@ -27,8 +28,8 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
     super(name, schedule === undefined ? {} : { spec: { schedule } });
   }
 
-  static from(object: V1CronJob): CronJob<never> {
-    return new CronJobBuilder<never>('').lift(object);
+  static from(object: Model<V1CronJob>): CronJob<never> {
+    return new CronJobBuilder<never>('').withModel(object);
   }
 
   /** When jobs start: minute, hour, day of month, month, day of week, or `@hourly`, `@daily`, `@weekly` and the like. */
@@ -128,6 +129,6 @@ export type CronJob<M extends CronJobCalls = CronJobCalls> = CronJobBuilder<M>;
 export const CronJob: KindToken<V1CronJob> & {
   new (name: string): CronJob;
   new (name: string, schedule: string): CronJob<'.container()'>;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1CronJob): CronJob<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1CronJob>): CronJob<never>;
 } = CronJobBuilder as never;

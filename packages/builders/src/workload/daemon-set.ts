@@ -4,6 +4,7 @@ import { checkPodCount, isZero } from '../check/rolling-update.ts';
 import type { V1DaemonSet } from '../gen/apps/v1.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import type { Container } from '../pod/container.ts';
 import { SelectorWorkload } from './selector-workload.ts';
 import type { Percentage } from '../values/percentage.ts';
@@ -35,8 +36,8 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
     super(name);
   }
 
-  static from(object: V1DaemonSet): DaemonSet<never> {
-    return new DaemonSetBuilder<never>('').lift(object);
+  static from(object: Model<V1DaemonSet>): DaemonSet<never> {
+    return new DaemonSetBuilder<never>('').withModel(object);
   }
 
   /** Adds a container. */
@@ -90,6 +91,6 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
 export type DaemonSet<M extends DaemonSetCalls = DaemonSetCalls> = DaemonSetBuilder<M>;
 export const DaemonSet: KindToken<V1DaemonSet> & {
   new (name: string): DaemonSet;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1DaemonSet): DaemonSet<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1DaemonSet>): DaemonSet<never>;
 } = DaemonSetBuilder as never;

@@ -5,6 +5,7 @@ import { checkPodCount, isZero } from '../check/rolling-update.ts';
 import type { V1Deployment, V1DeploymentStrategy } from '../gen/apps/v1.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import type { Container } from '../pod/container.ts';
 import { type DurationLike, seconds } from '../values/duration.ts';
 import { SelectorWorkload } from './selector-workload.ts';
@@ -34,8 +35,8 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
     super(name);
   }
 
-  static from(object: V1Deployment): Deployment<never> {
-    return new DeploymentBuilder<never>('').lift(object);
+  static from(object: Model<V1Deployment>): Deployment<never> {
+    return new DeploymentBuilder<never>('').withModel(object);
   }
 
   /** Adds a container. */
@@ -109,6 +110,6 @@ function checkRollingUpdate({ type, rollingUpdate }: V1DeploymentStrategy = {}, 
 export type Deployment<M extends DeploymentCalls = DeploymentCalls> = DeploymentBuilder<M>;
 export const Deployment: KindToken<V1Deployment> & {
   new (name: string): Deployment;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1Deployment): Deployment<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1Deployment>): Deployment<never>;
 } = DeploymentBuilder as never;

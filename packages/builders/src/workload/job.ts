@@ -4,6 +4,7 @@ import { limited, type NameRule, subdomain } from '../check/names.ts';
 import type { V1Job } from '../gen/batch/v1.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import type { Container } from '../pod/container.ts';
 import { JobWorkload } from './job-workload.ts';
 
@@ -23,8 +24,8 @@ class JobBuilder<M extends JobCalls = JobCalls> extends JobWorkload<V1Job, M> {
     super(name);
   }
 
-  static from(object: V1Job): Job<never> {
-    return new JobBuilder<never>('').lift(object);
+  static from(object: Model<V1Job>): Job<never> {
+    return new JobBuilder<never>('').withModel(object);
   }
 
   /** Adds a container. */
@@ -79,6 +80,6 @@ class JobBuilder<M extends JobCalls = JobCalls> extends JobWorkload<V1Job, M> {
 export type Job<M extends JobCalls = JobCalls> = JobBuilder<M>;
 export const Job: KindToken<V1Job> & {
   new (name: string): Job;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1Job): Job<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1Job>): Job<never>;
 } = JobBuilder as never;

@@ -2,6 +2,7 @@
 import type { V1Pod } from '../gen/core/v1.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import type { Container } from '../pod/container.ts';
 import { PodWorkload } from './pod-workload.ts';
 
@@ -21,8 +22,8 @@ class PodBuilder<M extends PodCalls = PodCalls> extends PodWorkload<V1Pod, M> {
     super(name);
   }
 
-  static from(object: V1Pod): Pod<never> {
-    return new PodBuilder<never>('').lift(object);
+  static from(object: Model<V1Pod>): Pod<never> {
+    return new PodBuilder<never>('').withModel(object);
   }
 
   /** Adds a container. */
@@ -65,6 +66,6 @@ class PodBuilder<M extends PodCalls = PodCalls> extends PodWorkload<V1Pod, M> {
 export type Pod<M extends PodCalls = PodCalls> = PodBuilder<M>;
 export const Pod: KindToken<V1Pod> & {
   new (name: string): Pod;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1Pod): Pod<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1Pod>): Pod<never>;
 } = PodBuilder as never;

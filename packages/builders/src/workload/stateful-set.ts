@@ -7,6 +7,7 @@ import { checkWhole } from '../check/numbers.ts';
 import type { V1StatefulSet } from '../gen/apps/v1.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KindToken } from '../kinds/kind-token.ts';
+import type { Model } from '../kinds/model.ts';
 import { nameOf, type Named } from '../manifest.ts';
 import type { Container } from '../pod/container.ts';
 import type { PersistentVolumeClaim } from '../storage/persistent-volume-claim.ts';
@@ -36,8 +37,8 @@ class StatefulSetBuilder<M extends StatefulSetCalls = StatefulSetCalls> extends 
     super(name, service === undefined ? {} : { spec: { serviceName: nameOf(service) } });
   }
 
-  static from(object: V1StatefulSet): StatefulSet<never> {
-    return new StatefulSetBuilder<never>('').lift(object);
+  static from(object: Model<V1StatefulSet>): StatefulSet<never> {
+    return new StatefulSetBuilder<never>('').withModel(object);
   }
 
   /** Adds a container. */
@@ -132,6 +133,6 @@ export type StatefulSet<M extends StatefulSetCalls = StatefulSetCalls> = Statefu
 export const StatefulSet: KindToken<V1StatefulSet> & {
   new (name: string): StatefulSet<'.container()'>;
   new (name: string, service: Named): StatefulSet<'.container()'>;
-  /** Wraps an existing manifest. Adds no defaults and keeps unknown fields. */
-  from(object: V1StatefulSet): StatefulSet<never>;
+  /** Wraps a manifest or a client-node model. Adds no defaults and keeps unknown fields. */
+  from(object: Model<V1StatefulSet>): StatefulSet<never>;
 } = StatefulSetBuilder as never;
