@@ -26,7 +26,8 @@ import {
   type Update,
   unknownEffect,
 } from './write-effect.ts';
-import type { EarlierState, WriteEffect, WriteLog } from './write-log.ts';
+import type { EarlierState } from './seen-objects.ts';
+import type { WriteEffect, WriteLog } from './write-log.ts';
 
 type Informers = Pick<InformerRegistry, 'locate'>;
 type ObservedMethods = Pick<

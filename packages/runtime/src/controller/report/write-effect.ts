@@ -12,7 +12,8 @@ import { contentChanges, rollsPods, statusChanges } from '../../object/object-ch
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { FieldPath } from '../../write/own-change.ts';
 import { withFieldsOf } from './with-fields-of.ts';
-import type { EarlierState, WriteEffect } from './write-log.ts';
+import type { EarlierState } from './seen-objects.ts';
+import type { WriteEffect } from './write-log.ts';
 
 export interface Update {
   readonly subresource: string | undefined;
@@ -40,13 +41,14 @@ export function effectOfUpdate(
   const { subresource, lock, explains } = update;
   const { uid, resourceVersion, deletionTimestamp } = after.metadata;
   const states = earlier.filter(({ object }) => object.metadata.uid === uid);
-  const stateAt = (version: string | undefined): readonly EarlierState[] =>
-    states.filter(({ object }) => object.metadata.resourceVersion === version);
   // The write that removes the last finalizer stores no new version.
   if (deletionTimestamp !== undefined && !delaysDeletion(after)) return deletion;
-  if (lock === undefined ? stateAt(resourceVersion).length > 0 : lock === resourceVersion) return undefined;
-  const bases = lock === undefined ? states.filter(({ object }) => explains(object, after)) : stateAt(lock);
-  if (lock === undefined && bases.length === 0) return effectOnPatchedFields(update, states, after);
+  if (lock === undefined ? hasVersion(states, resourceVersion) : lock === resourceVersion) return undefined;
+  const comparable = comparableStates(states);
+  const bases = comparable.filter(({ object }) =>
+    lock === undefined ? explains(object, after) : object.metadata.resourceVersion === lock,
+  );
+  if (lock === undefined && bases.length === 0) return effectOnPatchedFields(update, comparable, after);
   const before = bases.find(({ metadataOnly }) => !metadataOnly)?.object;
   if (subresource === 'status') return { action: 'status', fields: before ? statusFields(before, after) : [] };
   return before === undefined ? { action: 'changes', fields: [] } : effectOnContent(before, after);
@@ -94,8 +96,10 @@ function effectOnContent(before: KubeObject, after: KubeObject): WriteEffect {
 export function effectOfScale(earlier: readonly EarlierState[], scale: KubeObject): WriteEffect | undefined {
   const { uid, resourceVersion } = scale.metadata;
   const states = newestFirst(earlier.filter(({ object }) => object.metadata.uid === uid));
-  if (states.some(({ object }) => object.metadata.resourceVersion === resourceVersion)) return undefined;
-  const before = states.map(({ object }) => replicasOf(object)).find((replicas) => replicas !== undefined);
+  if (hasVersion(states, resourceVersion)) return undefined;
+  const before = comparableStates(states)
+    .map(({ object }) => replicasOf(object))
+    .find((replicas) => replicas !== undefined);
   const field = { path: 'spec.replicas', after: replicasOf(scale) };
   if (before === undefined || before === field.after) return { action: 'unknown', fields: [field] };
   return { action: 'changes', fields: [{ ...field, before }] };
@@ -124,6 +128,19 @@ function wasTerminating(earlier: readonly EarlierState[], object: KubeObject | u
   return earlier.some(
     ({ object: { metadata } }) => metadata.uid === object?.metadata.uid && metadata.deletionTimestamp !== undefined,
   );
+}
+
+function hasVersion(states: readonly EarlierState[], resourceVersion: string | undefined): boolean {
+  return states.some(({ object }) => object.metadata.resourceVersion === resourceVersion);
+}
+
+/** A state that has only its version has no fields to compare, and proves that older states are outdated. */
+function comparableStates(states: readonly EarlierState[]): readonly EarlierState[] {
+  const dropped = states.filter(({ versionOnly }) => versionOnly === true);
+  if (dropped.length === 0) return states;
+  const isOutdated = ({ metadata }: KubeObject): boolean =>
+    dropped.some(({ object }) => isNewerVersion(object.metadata.resourceVersion, metadata.resourceVersion));
+  return states.filter(({ object, versionOnly }) => versionOnly !== true && !isOutdated(object));
 }
 
 function newestFirst(states: readonly EarlierState[]): readonly EarlierState[] {

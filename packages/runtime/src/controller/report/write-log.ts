@@ -1,11 +1,11 @@
 /** What the requests of one reconcile have changed. It holds values, so only `k8sop dev` receives its entries. */
 import { sameJson } from '@k8sop/builders/syntax';
-import { BoundedMap } from '../../bounded-map.ts';
 import type { FieldChange } from '../../object/field-changes.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { formatKey, type ObjectKey, objectId } from '../../object/object-key.ts';
+import { formatKey, type ObjectKey } from '../../object/object-key.ts';
 import { kindId, type KindName } from '../../object/resource-kind.ts';
 import type { ReportedAction } from './reconcile-report.ts';
+import { type EarlierState, SeenObjects } from './seen-objects.ts';
 
 /** The effect of a write. `status` stands for the status of any object. */
 export interface WriteEffect {
@@ -13,23 +13,14 @@ export interface WriteEffect {
   readonly fields: readonly FieldChange[];
 }
 
-/** A state of an object before a request. */
-export interface EarlierState {
-  readonly object: KubeObject;
-  /** Whether `object` lacks all but its metadata. */
-  readonly metadataOnly: boolean;
-}
-
 export type WrittenObject = KindName & ObjectKey & WriteEffect;
 
-/** A write follows its read closely, and a handler may read any number of objects. */
-const maxSeenObjects = 100;
 /** Updates of one object are merged, and the later action in this list wins. */
 const updates: readonly ReportedAction[] = ['status', 'changes', 'restarts'];
 
 export class WriteLog {
   /** Most reconciles send no request, and allocate neither map. */
-  #seen: BoundedMap<EarlierState> | undefined;
+  #seen: SeenObjects | undefined;
   #written: Map<string, WrittenObject> | undefined;
   #isClosed = false;
 
@@ -40,8 +31,8 @@ export class WriteLog {
 
   see(object: KubeObject, metadataOnly = false): void {
     if (this.#isClosed) return;
-    this.#seen ??= new BoundedMap(maxSeenObjects);
-    this.#seen.set(objectId(object), { object, metadataOnly });
+    this.#seen ??= new SeenObjects();
+    this.#seen.add({ object, metadataOnly });
   }
 
   add({ apiVersion, kind }: KindName, key: ObjectKey, effect: WriteEffect): void {
