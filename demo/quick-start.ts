@@ -62,7 +62,7 @@ async function runScenario(): Promise<void> {
   await step('edit', editOne);
   await showLogLine('default/shop', 'its spec changed');
   await step('self-heal', deleteChild);
-  await showLogLine('default/hello', 'Deployment hello changed');
+  await showLogLine('default/hello', 'Deployment hello was deleted');
   await step('delete', deleteOne);
   let plan = '';
   await step('plan', async () => {

@@ -49,7 +49,7 @@ describe('the log', { timeout: 60_000 }, () => {
       },
     ]);
     expect(await t.linesAfter(t.delete(Deployment, 'shop'))).toMatchObject([
-      { level: 'info', triggers: ['Deployment shop changed'], changes: ['Deployment shop: created'] },
+      { level: 'info', triggers: ['Deployment shop was deleted'], changes: ['Deployment shop: created'] },
     ]);
     const atRest = [...(await t.linesAfter(t.advance('6m'))), ...(await t.linesAfter(t.restart()))];
     expect(atRest.map(({ level, triggers, changes }) => [level, triggers, changes])).toEqual([

@@ -9,7 +9,7 @@ export type TriggerReason =
   | 'created'
   | 'updated'
   | 'deleted' // the object carries a deletion timestamp, or is gone
-  | 'owned' // a child changed
+  | 'owned' // a child changed or was deleted
   | 'watched' // an object of a `watches` kind changed, or, without a `kind`, a `.source()` enqueued the object
   | 'requeue' // the last reconcile asked for it, or `requeueAfter` passed
   | 'retry' // the last reconcile failed
@@ -21,17 +21,20 @@ export interface Trigger {
   readonly kind?: string;
   readonly namespace?: string;
   readonly name?: string;
+  /** Present if an owned or watched object is terminating or gone. A watch with a selector also reports a deselected object as gone. */
+  readonly removal?: 'deleted' | 'deletedOrDeselected';
 }
 
 /** At most this many causes are kept per reconcile: a burst of child events must not grow memory. */
 export const maxTriggers = 16;
 
-/** Appends `added` unless an equal cause is present or the list is full. */
+/** Appends `added` unless an equal cause is present or the list is full. The removal of an object replaces its earlier change. */
 export function mergeTriggers(present: readonly Trigger[], added: readonly Trigger[]): readonly Trigger[] {
   if (present.length === 0 && added.length === 1) return added;
   let merged = present;
   for (const trigger of added) {
-    if (merged.length >= maxTriggers) break;
+    if (trigger.removal !== undefined) merged = merged.map((other) => (sameTrigger(other, trigger) ? trigger : other));
+    if (merged.length >= maxTriggers) continue;
     if (!merged.some((other) => sameTrigger(other, trigger))) merged = merged.concat(trigger); // as long as needed, unlike a spread: each object in the queue holds one
   }
   return merged;

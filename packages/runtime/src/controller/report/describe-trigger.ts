@@ -12,6 +12,8 @@ export interface TriggeredObject {
 
 type Selectors = Pick<ControllerSpec, 'labelSelector' | 'fieldSelector' | 'namespaceSelector'>;
 
+const removals = { deleted: 'was deleted', deletedOrDeselected: 'was deleted or deselected' };
+
 /** A trigger in words that follow "because". A watch reports an object that enters or leaves its selector as created or deleted. */
 export function describeTrigger(trigger: Trigger, object: TriggeredObject, selectors: Selectors): string {
   const selectsObjects = (selectors.labelSelector ?? selectors.fieldSelector) !== undefined;
@@ -31,6 +33,7 @@ export function describeTrigger(trigger: Trigger, object: TriggeredObject, selec
     case 'owned':
     case 'watched':
       if (trigger.kind === undefined) return 'a source enqueued it';
+      if (trigger.removal !== undefined) return `${titleOf(trigger, object.key)} ${removals[trigger.removal]}`;
       return trigger.name === undefined
         ? `the watch of ${trigger.kind} started or ended`
         : `${titleOf(trigger, object.key)} changed`;

@@ -39,6 +39,7 @@ import {
 import { followDeselected } from '../finalizers/deselected-objects.ts';
 import { isBlocked, syncedOrBlocked } from './informer-readiness.ts';
 import { runExternalSource } from './external-source.ts';
+import { isSelective, withRemoval } from './with-removal.ts';
 import { togglesPause } from '../loop/pause.ts';
 
 export interface SourcesOptions {
@@ -258,7 +259,8 @@ export class Sources {
 
   #startOwned(owned: OwnedKind): void {
     const { spec, informers, queue, isStandby } = this.#options;
-    const lease = informers.acquire(informerOfWatch(spec, owned));
+    const watch = informerOfWatch(spec, owned);
+    const lease = informers.acquire(watch);
     this.#logMetadataOnly(owned, lease);
     this.#owned.push(lease.informer);
     indexKeptChildren(lease.informer);
@@ -269,8 +271,9 @@ export class Sources {
         if (this.#isCovered(change) || (owned.where?.test(change) === false && !togglesKeep(change))) return;
         const standby = isStandby() ? 'handled' : undefined; // most likely a write of the leader
         for (const key of this.#ownersOf(change)) {
-          if (key !== runOf)
-            queue.add(key, { trigger: triggerOf('owned', change.object), priority: priorityOf(change), standby });
+          if (key === runOf) continue;
+          const trigger = withRemoval(triggerOf('owned', change.object), change, isSelective(watch));
+          queue.add(key, { trigger, priority: priorityOf(change), standby });
         }
       },
       needOf(owned),
@@ -303,7 +306,8 @@ export class Sources {
   #startWatched(watched: WatchedKind): void {
     const { spec, informers, queue, isStandby } = this.#options;
     const { kind } = watched;
-    const lease = informers.acquire(informerOfWatch(spec, watched));
+    const watch = informerOfWatch(spec, watched);
+    const lease = informers.acquire(watch);
     this.#logMetadataOnly(watched, lease);
     this.#subscribe(
       lease,
@@ -315,8 +319,9 @@ export class Sources {
             // On standby no worker would remove a key without an object; when the object appears, its own event adds the key.
             if (key === undefined || (isStandby() && this.get(key) === undefined)) continue;
             const text = formatKey(key);
-            if (text !== runOf)
-              queue.add(text, { trigger: triggerOf('watched', change.object), priority: priorityOf(change) });
+            if (text === runOf) continue;
+            const trigger = withRemoval(triggerOf('watched', change.object), change, isSelective(watch));
+            queue.add(text, { trigger, priority: priorityOf(change) });
           }
           this.#mapFailures.delete(watched);
         } catch (error) {

@@ -7,8 +7,9 @@ import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
 import type { OwnWrites } from '../../write/own-writes.ts';
 import { ownerMark } from '../children/child-ownership.ts';
-import type { ControllerSpec } from '../controller-spec.ts';
+import { type ControllerSpec, namespacesOf } from '../controller-spec.ts';
 import { isBlocked } from './informer-readiness.ts';
+import { isSelective, withRemoval } from './with-removal.ts';
 
 /** What one reconciled object watches. */
 export interface Subscription {
@@ -86,7 +87,12 @@ export class TriggerWatch {
     this.#informer = lease.informer;
     // A reconcile reads a cache of the kind if there is one. That cache may be behind this watch, so its events count too.
     for (const informer of new Set([lease.informer, ...informers.all(this.#kind)])) {
-      const handler = ownWrites.filter(spec.name, this.#kind, (change, runOf) => this.#onChange(change, runOf));
+      // Children are selected by a label, and the selector of another cache is not known here.
+      const hasSelector =
+        this.reason === 'owned' || informer !== lease.informer || isSelective(namespacesOf(spec, this.#kind));
+      const handler = ownWrites.filter(spec.name, this.#kind, (change, runOf) =>
+        this.#onChange(change, runOf, hasSelector),
+      );
       this.#cleanUps.push(informer.addHandler(handler));
     }
     this.#cleanUps.push(
@@ -96,9 +102,10 @@ export class TriggerWatch {
     this.#onState(lease.informer); // another controller may have started the informer
   }
 
-  #onChange(change: Change<KubeObject>, runOf: string | undefined): void {
+  #onChange(change: Change<KubeObject>, runOf: string | undefined, hasSelector: boolean): void {
     if (change.initial) return; // all users are requeued after the first list
-    const trigger = { reason: this.reason, kind: this.#kind.kind, ...keyOf(change.object) };
+    const changed = { reason: this.reason, kind: this.#kind.kind, ...keyOf(change.object) };
+    const trigger = withRemoval(changed, change, hasSelector);
     const states = change.type === 'updated' ? [change.previous, change.object] : [change.object];
     for (const target of new Set(states.map((object) => this.#targetOf(object)))) {
       for (const key of this.#users.get(target) ?? []) {
