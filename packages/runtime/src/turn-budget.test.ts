@@ -23,3 +23,16 @@ it('excludes idle time from the budget of the event loop', async () => {
   clock.advance(1_000);
   expect(budget.spent).toBe(false);
 });
+
+it('resumes all callers together, so that they advance in step', async () => {
+  const budget = new TurnBudget(new ManualClock(), 5);
+  const steps: string[] = [];
+  const work = async (name: string): Promise<void> => {
+    await budget.giveWay();
+    steps.push(`${name} begins`);
+    await Promise.resolve();
+    steps.push(`${name} ends`);
+  };
+  await Promise.all([work('a'), work('b')]);
+  expect(steps).toEqual(['a begins', 'b begins', 'a ends', 'b ends']);
+});

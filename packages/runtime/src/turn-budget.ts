@@ -10,6 +10,7 @@ export class TurnBudget {
   readonly #clock: Clock;
   readonly #limitMs: number;
   #startedMs: number | undefined;
+  #resumed: Promise<void> | undefined;
 
   /** `limitMs`: the milliseconds of one turn that its callers may use together. */
   constructor(clock: Clock, limitMs: number) {
@@ -17,20 +18,34 @@ export class TurnBudget {
     this.#limitMs = limitMs;
   }
 
-  /** Whether `limitMs` have passed since the first check in this turn. */
+  /** Whether `limitMs` have passed since the first check or resumption in this turn. */
   get spent(): boolean {
     const nowMs = this.#clock.nowMs();
-    if (this.#startedMs === undefined) {
-      this.#startedMs = nowMs;
-      setImmediate(() => {
-        this.#startedMs = undefined;
-      });
-    }
-    return nowMs - this.#startedMs >= this.#limitMs;
+    this.#start(nowMs);
+    return nowMs - (this.#startedMs ?? nowMs) >= this.#limitMs;
   }
 
-  /** Resolves in the next turn, after sockets and timers had theirs. */
+  /**
+   * Resolves in the next turn, after sockets and timers had theirs. All callers resume together, and advance in step from one `await` to
+   * the next. Each piece of code then runs many times in a row, which needs less CPU time.
+   */
   giveWay(): Promise<void> {
-    return nextTurn();
+    this.#resumed ??= nextTurn().then(() => this.#resume());
+    return this.#resumed;
+  }
+
+  #resume(): void {
+    this.#resumed = undefined;
+    // The first check comes after a round of all callers. A budget that started there would allow each a second round.
+    this.#start(this.#clock.nowMs());
+  }
+
+  /** Starts the budget of this turn, unless it has started. */
+  #start(nowMs: number): void {
+    if (this.#startedMs !== undefined) return;
+    this.#startedMs = nowMs;
+    setImmediate(() => {
+      this.#startedMs = undefined;
+    });
   }
 }
