@@ -1,6 +1,15 @@
 /**
  * Counts the reconciles of one object that keep changing one field. Pure. A loop through a child stops a deploy, so a reconcile does not
  * count where the change may have a cause outside the loop.
+ *
+ * | The reconcile                                   | The count                             | Because                               |
+ * |-------------------------------------------------|---------------------------------------|---------------------------------------|
+ * | was also triggered by a watched pod             | rises only for an order or for times  | the value may be a hash of the pods   |
+ * | was also triggered by a timer                   | stays                                 | the value may change once per requeue |
+ * | was also triggered by any other object          | stays, unless it writes that object   | the value may mirror that object      |
+ * | leaves the field unchanged                      | starts again, apart from `pauseMsOf`  | the steps of an upgrade pause too     |
+ * | changes a number                                | does not begin                        | a partition may count down            |
+ * | comes five minutes after the last that counted  | starts again                          | a loop does not wait                  |
  */
 import { type FieldChange, fieldName } from '../../object/field-changes.ts';
 import type { Trigger } from '../../queue/trigger.ts';
