@@ -5,11 +5,13 @@ import {
   Deployment,
   Job,
   type KubeObject,
+  PersistentVolumeClaim,
   Pod,
   PriorityClass,
   RoleBinding,
   StatefulSet,
 } from '@k8sop/builders';
+import { Event } from '@k8sop/builders/kinds';
 import { Action, type ApplyOptions, type Context, customResource, Operator } from '@k8sop/operator';
 import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
@@ -216,4 +218,93 @@ it.each([
   await t.apply(task('admin'));
   const advice = await log.logged(({ msg }) => msg.includes("{ onImmutable: 'replace' }"));
   expect(advice).toMatchObject({ level: 'warn', kind });
+});
+
+it.each([
+  {
+    kind: 'StatefulSet',
+    advises: "'orphan' first, with its limits",
+    hint: /^[^']*'orphan'.*does not work for another selector.*'replace', which stops all pods/,
+    child: (value: string) => new StatefulSet('a').serviceName(value).container(new Container('app', 'app:1')),
+  },
+  {
+    kind: 'PersistentVolumeClaim',
+    advises: 'no replacement',
+    hint: /immutable; revert the field, because deleting this child can destroy the data that it holds$/,
+    child: (value: string) => new PersistentVolumeClaim('a', '1Gi').set('spec.storageClassName', value),
+  },
+])('the hint for an immutable field of a $kind advises $advises', async ({ kind, hint, child }) => {
+  const log = new CapturedLog();
+  const operator = making((ctx) => child(ctx.resource.spec.image), 'fail').owns(PersistentVolumeClaim);
+  await using t = await testOperator(operator.logger(log.logger()), { within: '40s' });
+  await t.apply(task('one'));
+  await t.idle();
+  await t.apply(task('two'));
+  expect(await log.logged(({ msg }) => msg.includes('immutable'))).toMatchObject({
+    kind,
+    msg: expect.stringMatching(hint),
+  });
+});
+
+it.each([
+  { holder: 'Job', finalizer: 'example.com/logs', remedy: /check what the controllers/ },
+  { holder: 'Pod', finalizer: 'foregroundDeletion', remedy: /admission policy may deny.*satisfy.*exempt/ },
+])(
+  'a replacement that waits over 60 s for $finalizer logs one warning and records an event',
+  async ({ holder, finalizer, remedy }) => {
+    const log = new CapturedLog();
+    await using t = await testOperator(making(jobOf, 'replace').logger(log.logger()), { within: '40s' });
+    const warnings = () => log.lines.filter(({ msg }) => msg.startsWith('a replacement waits'));
+    await t.apply(task('one'));
+    const { apiVersion, kind, metadata } = await t.until(Job, 'a');
+    const held = { name: 'a', finalizers: ['example.com/logs'] };
+    const ownerReferences = [{ apiVersion, kind, name: 'a', uid: String(metadata.uid), blockOwnerDeletion: true }];
+    const spec = { containers: [{ name: 'app', image: 'one' }] };
+    const holders = [
+      { apiVersion, kind, metadata: held },
+      Pod.manifest('a', { metadata: { ...held, ownerReferences }, spec }),
+    ];
+    await t.apply(holders.find((object) => object.kind === holder) as KubeObject);
+    await t.apply(task('two'));
+    await t.until(Job, 'a', (job) => job.metadata.deletionTimestamp);
+    await t.advance('20s');
+    expect(warnings()).toEqual([]);
+
+    await t.advance('60s');
+    await t.advance('20s');
+    expect(warnings()).toMatchObject([
+      { level: 'warn', child: 'Job default/a', finalizers: [finalizer], remedy: expect.stringMatching(remedy) },
+    ]);
+    const message = expect.stringMatching(`^Job default/a .*finalizers: ${finalizer}.*${remedy.source}`);
+    await expect.poll(() => t.list(Event)).toMatchObject([{ type: 'Warning', reason: 'ReplacementBlocked', message }]);
+  },
+);
+
+it('an annotation children.k8sop.dev/… stays in a pod template, and gets one warning per kind', async () => {
+  const log = new CapturedLog();
+  const inventory = 'children.k8sop.dev/tasks.example.com';
+  const operator = new Operator(Task)
+    .reconcile(async (ctx) => {
+      const app = new Container('app', ctx.resource.spec.image);
+      const filtered = Object.fromEntries(
+        Object.entries(ctx.annotations).filter(([key]) => !key.startsWith('children.k8sop.dev/')),
+      );
+      await ctx.apply(new PriorityClass('listed').value(1));
+      await ctx.apply(new StatefulSet('filtered').podAnnotations(filtered).container(app));
+      await ctx.apply(new CronJob('daily', '@daily').podAnnotations(ctx.annotations).container(app));
+      await ctx.apply(new Deployment('web').podAnnotations(ctx.annotations).container(app));
+    })
+    .owns(PriorityClass, StatefulSet, CronJob, Deployment)
+    .withFinalizer();
+  await using t = await testOperator(operator.logger(log.logger()), { within: '40s' });
+  for (const image of ['one', 'two', 'three']) {
+    await t.apply(Task.manifest('a', { metadata: { annotations: { team: 'a' } }, spec: { image } }));
+    await t.until(Deployment, 'web', (web) => imageOf(web) === image);
+  }
+  expect((await t.get(Deployment, 'web'))?.spec?.template.metadata?.annotations).toHaveProperty([inventory]);
+  const msg = expect.stringMatching(`${inventory}.*ctx.annotations.*filter.*once more`);
+  expect(log.lines.filter((line) => line.msg.includes('pod template'))).toMatchObject([
+    { level: 'warn', kind: 'CronJob', msg },
+    { level: 'warn', kind: 'Deployment', msg },
+  ]);
 });

@@ -22,6 +22,7 @@ import type { ReplicatedState } from '../replicated-state.ts';
 import type { ObjectWriter } from '../write/object-writer.ts';
 import type { OwnWrites } from '../write/own-writes.ts';
 import { Advice } from './diagnostics/advice.ts';
+import { BlockedReplacements } from './children/blocked-replacements.ts';
 import { ChildReplacement } from './children/child-replacement.ts';
 import { FormerChildren } from './children/former-children.ts';
 import { BoundedMap } from '../bounded-map.ts';
@@ -141,6 +142,7 @@ export class Controller {
       reader: new ObjectReader({ ...parts, client, advice, own: () => this.#sources.informers }),
       recorder: this.#recorder,
       replacement: new ChildReplacement(ports),
+      blockedReplacements: new BlockedReplacements({ clock, logger, recorder: this.#recorder }),
       sharedApplies: new BoundedMap<string>(10_000),
       statusless: new StatuslessKinds(ports),
       cleanedUp: new Set<string>(),

@@ -110,11 +110,14 @@ export class ChildAdmission {
   }
 
   async #prepare(present: KubeObject | undefined): Promise<Misfit | undefined> {
-    const { spec, replacement } = this.#environment;
+    const { spec, replacement, blockedReplacements } = this.#environment;
     const { claim, kept } = this.#children;
     const { kind, desired, keeps, onImmutable } = this.#child;
     if (!keeps && present !== undefined && isKeptAfter(desired, present, spec)) return { type: 'keptByHand', present };
-    if (onImmutable !== 'fail') replacement.assertNotTerminating(present);
+    if (onImmutable !== 'fail' && present !== undefined) {
+      blockedReplacements.reportIfOverdue(present, this.#parent);
+      replacement.assertNotTerminating(present, this.#parent.owner);
+    }
     this.#notePresent(present);
     const taken = await claim.admit(kind, present, this.actor);
     if (taken === 'orphaned') return { type: 'orphaned' };

@@ -2,13 +2,14 @@
  * Replaces children that cannot be updated because an immutable field differs: the template of a Job, the claim
  * templates of a StatefulSet, a selector.
  *
- * Guarantees: the old child is deleted only when the server would accept the new one, and the new one is created only
+ * Guarantees: the old child is deleted only when a dry run accepts the new one, and the new one is created only
  * when the old one is gone, including its finalizers and dependents. The reconcile does not wait for that: it returns,
  * and the deletion of the child requeues the owner. A child that differs again right after it was replaced, while its
  * owner stays the same, is replaced with exponential backoff.
  */
 import type { KubeClient } from '../../client/kube-client.ts';
-import { isServerStatus } from '../../client/status-error.ts';
+import { isServerStatus, isStatusError, StatusError, type StatusErrorOptions } from '../../client/status-error.ts';
+import { isUnavailable } from '../../client/unavailable.ts';
 import { kindOf } from '@k8sop/builders/kinds';
 import type { Clock } from '../../clock.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
@@ -19,6 +20,7 @@ import { contentManagers } from '../../write/field-set.ts';
 import { replicasOf } from '../../write/kept-replicas.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
 import { RequeueError } from '../loop/author-errors.ts';
+import { isNamespaceTerminating } from '../loop/reconcile-outcome.ts';
 import { deleteIf } from './child-deletion.ts';
 import { accessTo, type Actor } from './object-access.ts';
 import { assertAcceptedAsNew } from './successor-check.ts';
@@ -39,6 +41,17 @@ const quoted = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 /** Whether the error message says that a field is immutable. The rules of a custom resource may have any message. */
 export function isImmutable(rejection: unknown): boolean {
   return isServerStatus(rejection, 422) && immutability.test(rejection.message.replaceAll(quoted, ''));
+}
+
+/** Whether the deletion of such an object can destroy data that no manifest restores. */
+export function holdsData({ apiVersion, kind }: ResourceKind): boolean {
+  const isBuiltIn = kindOf(apiVersion, kind) !== undefined;
+  return isBuiltIn && ['CustomResourceDefinition', 'PersistentVolumeClaim', 'PersistentVolume'].includes(kind);
+}
+
+/** A dry run does not check the range of a node port, so it would accept the successor. Each cluster has its own range. */
+function isPortOutOfRange(rejection: unknown): boolean {
+  return isServerStatus(rejection, 422) && rejection.message.includes('provided port is not in the valid range');
 }
 
 export interface ChildReplacementPorts {
@@ -71,15 +84,17 @@ export class ChildReplacement {
   readonly #last: Map<string, Replacement> = new Map();
   /** The replica count of a deleted workload, until it is recreated. */
   readonly #replicas: Map<string, number> = new Map();
+  /** The UID of the owner of a deleted child, until the child is recreated. */
+  readonly #owners: Map<string, string | undefined> = new Map();
 
   constructor(ports: ChildReplacementPorts) {
     this.#ports = ports;
   }
 
   /** @throws RequeueError while the child is being deleted: a write to it now would be lost. */
-  assertNotTerminating(present: KubeObject | undefined): void {
-    if (present?.metadata.deletionTimestamp === undefined) return;
-    this.#noteReplicas(present); // an earlier process may have begun the replacement
+  assertNotTerminating(present: KubeObject, owner: KubeObject): void {
+    if (present.metadata.deletionTimestamp === undefined) return;
+    this.#noteDeletion(present, owner); // an earlier process may have begun the replacement
     const child = `${present.kind} ${formatKey(keyOf(present))}`;
     throw new RequeueError(`${child} is being deleted; it is recreated once it is gone`, { after: pollInterval });
   }
@@ -93,7 +108,16 @@ export class ChildReplacement {
 
   /** Records that the child exists. */
   created(child: KubeObject): void {
-    this.#replicas.delete(objectId(child));
+    this.#forgetDeletion(child);
+  }
+
+  /** If `rejection` has prevented the creation of a successor: the same error, which also says that the child is gone. */
+  asLoss(rejection: unknown, desired: KubeObject, owner: KubeObject): StatusError | undefined {
+    if (this.#owners.get(objectId(desired)) !== owner.metadata.uid || !isStatusError(rejection)) return undefined;
+    if (isTransient(rejection) || isNamespaceTerminating(rejection)) return undefined;
+    const child = `${desired.kind} ${formatKey(keyOf(desired))}`;
+    const problem = `${child} is gone: it was deleted, and stays absent until the API server accepts its successor`;
+    return new StatusError(`${problem}: ${rejection.message}`, rejection as StatusErrorOptions);
   }
 
   /**
@@ -113,7 +137,7 @@ export class ChildReplacement {
       const message = `${child} was just replaced and would have to be replaced again, although ${owner.kind} ${owner.metadata.name} has not changed; apply the same child for the same spec`;
       throw new RequeueError(message, { after: `${Math.ceil(backoffMs)}ms`, cause: rejection });
     }
-    this.#noteReplicas(present);
+    this.#noteDeletion(present, owner);
     const propagationPolicy = onImmutable === 'orphan' ? 'Orphan' : 'Foreground';
     // A deletion whose response was lost has changed the generation too.
     const isWanted = (object: KubeObject): boolean =>
@@ -121,7 +145,7 @@ export class ChildReplacement {
     const outcome = await deleteIf(this.#ports, { kind, seen: present }, isWanted, { ...write, propagationPolicy });
     if (outcome === 'spared') {
       this.#last.delete(objectId(desired));
-      this.#replicas.delete(objectId(desired));
+      this.#forgetDeletion(desired);
       const message = `${child} has changed since its update was rejected; the next reconcile applies it again`;
       throw new RequeueError(message, { after: '1s', cause: rejection });
     }
@@ -131,7 +155,14 @@ export class ChildReplacement {
     });
   }
 
-  #noteReplicas(child: KubeObject): void {
+  #forgetDeletion(child: KubeObject): void {
+    this.#owners.delete(objectId(child));
+    this.#replicas.delete(objectId(child));
+  }
+
+  #noteDeletion(child: KubeObject, owner: KubeObject): void {
+    this.#owners.set(objectId(child), owner.metadata.uid);
+    evictOldest(this.#owners);
     const replicas = replicasOf(child);
     if (replicas === undefined) return;
     this.#replicas.set(objectId(child), replicas);
@@ -160,7 +191,10 @@ export class ChildReplacement {
 /** `object`: the child now, which may have changed since the rejection. */
 function isReplaceable(object: KubeObject, { kind, present, actor, rejection }: RejectedUpdate): boolean {
   if (accessTo(object, actor).claim !== 'owned' || isKept(object)) return false;
+  if (isPortOutOfRange(rejection)) return false;
   if (isImmutable(rejection)) return true;
+  // Other rejections protect the data, as for a dropped stored version or a smaller claim.
+  if (holdsData(kind)) return false;
   // Any other rejection may not hold for the new spec.
   if (object.metadata.generation !== present?.metadata.generation) return false;
   // The manifest may be valid only without the fields of other managers, which a replacement would discard.
@@ -168,7 +202,12 @@ function isReplaceable(object: KubeObject, { kind, present, actor, rejection }: 
   return !isBuiltIn || contentManagers(object, actor.spec).length === 0;
 }
 
-/** An evicted child may be replaced sooner, or get the replica count of its manifest. */
+/** A 500 may be permanent: the API server uses it for a `healthCheckNodePort` outside its range. */
+function isTransient(error: StatusError): boolean {
+  return error.code !== 500 && (isUnavailable(error) || isServerStatus(error, 409));
+}
+
+/** An evicted child may be replaced sooner, get the replica count of its manifest, or not be reported as gone. */
 function evictOldest(children: Map<string, unknown>): void {
   if (children.size > maxTracked) children.delete(children.keys().next().value as string);
 }

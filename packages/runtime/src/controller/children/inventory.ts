@@ -44,11 +44,11 @@ export interface Inventory {
   readonly witness?: Witness | undefined;
 }
 
-const annotationPrefix = 'children.k8sop.dev/';
+export const inventoryPrefix = 'children.k8sop.dev/';
 
 /** Each controller of an owner has its own annotation, such as `children.k8sop.dev/webapps.example.com`. */
 export function inventoryAnnotation({ name }: Pick<ControllerSpec, 'name'>): string {
-  return `${annotationPrefix}${fitName(name, 63)}`;
+  return `${inventoryPrefix}${fitName(name, 63)}`;
 }
 
 export function readInventory({ metadata }: KubeObject, spec: Pick<ControllerSpec, 'name'>): Inventory {
@@ -58,7 +58,7 @@ export function readInventory({ metadata }: KubeObject, spec: Pick<ControllerSpe
 /** The kinds of the children that any controller of `owner` has applied in the groups of `kindsIn`. */
 export function inventoryKinds(owner: KubeObject): readonly ResourceKind[] {
   return Object.entries(owner.metadata.annotations ?? {})
-    .filter(([name]) => name.startsWith(annotationPrefix))
+    .filter(([name]) => name.startsWith(inventoryPrefix))
     .flatMap(([, text]) => parseInventory(text).resources.map(plainKind));
 }
 

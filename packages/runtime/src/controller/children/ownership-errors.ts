@@ -43,7 +43,7 @@ export function adoptionRejected(claim: Claim): RuntimeError {
   return new RuntimeError(
     'ADOPTION_REJECTED',
     `${present.kind} ${keyTextOf(present)} already exists and is not a child of ${owner.kind} ${keyTextOf(owner)}, and adoption is off; ` +
-      'use another name or delete the existing object, or apply it with { adoptExisting: true } to delete it with its new owner, ' +
+      'use another name, or delete the existing object if its data and dependents may be lost, or apply it with { adoptExisting: true } to delete it with its new owner, ' +
       `or with { owned: false } to set fields without owning it. ${lostOwnerHint(claim)}`,
   );
 }

@@ -93,6 +93,7 @@ export class ObjectApplier {
   /** `live`: the existing object, as far as it is known. */
   async #applyChild(target: InheritedTarget, options: ApplyOptions, live: KubeObject | undefined): Promise<KubeObject> {
     const child = this.#plan(target, options, live);
+    this.#reconcile.advice.onChildManifest(child.desired);
     const admission = new ChildAdmission(this.#environment, this.#reconcile, this.#children, child);
     if (child.inventory === 'groups') this.#children.groups.beforeApply(child.kind);
     const result = await admission.run((checks) => this.#send({ ...target, desired: child.desired }, options, checks));
@@ -140,6 +141,12 @@ export class ObjectApplier {
     const { spec, replacement } = this.#environment;
     const { kind, desired, keeps, onImmutable } = child;
     if (isOwnerChangeForbidden(rejection)) throw ownerChangeForbidden(rejection, desired, { keeps });
+    const mayBeSuccessor = onImmutable !== 'fail' && present === undefined;
+    const loss = mayBeSuccessor ? replacement.asLoss(rejection, desired, this.#object) : undefined;
+    if (loss !== undefined) {
+      await this.#reconcile.ctx.warning('ChildLost', loss.message);
+      throw loss;
+    }
     if (takeover === 'adopted' && present !== undefined && isRuntimeError(rejection, 'APPLY_CONFLICT'))
       throw adoptionConflict(rejection, { kind, present, owner: this.#object, fieldManager: spec.fieldManager });
     if (keeps || (present !== undefined && isKept(present)))

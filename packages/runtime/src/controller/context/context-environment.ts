@@ -7,6 +7,7 @@ import type { KubeClient } from '../../client/kube-client.ts';
 import type { Logger } from '../../logger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
 import type { Advice } from '../diagnostics/advice.ts';
+import type { BlockedReplacements } from '../children/blocked-replacements.ts';
 import type { ChildReplacement } from '../children/child-replacement.ts';
 import type { FormerChildren } from '../children/former-children.ts';
 import type { BoundedMap } from '../../bounded-map.ts';
@@ -31,6 +32,7 @@ export interface ContextEnvironment {
   readonly queue: Pick<WorkQueue, 'add'>;
   readonly kinds: KindRegistry;
   readonly replacement: ChildReplacement;
+  readonly blockedReplacements: BlockedReplacements;
   readonly formerChildren: FormerChildren;
   readonly recorder: EventRecorder;
   readonly metrics: ControllerMetrics;

@@ -101,7 +101,8 @@ export interface ApplyOptions {
    * What to do when the manifest changes an immutable field, such as the template of a Job, the claim templates of a StatefulSet or a
    * selector. `replace` deletes the child and its dependents. `orphan` deletes only the child; its dependents, such as the pods of a
    * StatefulSet, stay and belong to the new one. The apply throws a `RequeueError`, and the next reconcile creates the new child once
-   * the old one is gone. Both need permission to `delete` the kind. @default 'fail'
+   * the old one is gone. Both need permission to `delete` the kind. With either value, a replaced CRD loses all its objects, and a
+   * replaced PersistentVolumeClaim loses its data. @default 'fail'
    */
   readonly onImmutable?: OnImmutable;
 }

@@ -9,6 +9,8 @@ import { isPatched, patchedFields } from '../../write/merge-patch.ts';
 import type { Advice } from './advice.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { includesKind } from '../kinds-in.ts';
+import { holdsData } from '../children/child-replacement.ts';
+import { inventoryPrefix } from '../children/inventory.ts';
 import { mayDelete } from '../children/delete-permission.ts';
 import type { ReconcileFacts } from '../context/reconcile-facts.ts';
 
@@ -17,6 +19,11 @@ export interface ReconcileAdvicePorts {
   readonly client: KubeClient;
   readonly informers: InformerRegistry;
   readonly advice: Advice;
+}
+
+/** A workload, or a CronJob and its template of a Job. */
+interface Templated {
+  readonly spec?: { readonly template?: Partial<KubeObject>; readonly jobTemplate?: Templated };
 }
 
 export class ReconcileAdvice {
@@ -56,9 +63,20 @@ export class ReconcileAdvice {
   }
 
   onImmutableChild(kind: ResourceKind): void {
-    const message =
-      "a field of a child is immutable; ctx.apply(child, { onImmutable: 'replace' }) would recreate the child";
+    const message = `a field of a child is immutable; ${immutableRemedy(kind)}`;
     this.#ports.advice.give(`replace ${kindId(kind)}`, message, kind);
+  }
+
+  /** An inventory changes with the children, and a copy in a pod template changes with it. Stripping the copy would restart pods too. */
+  onChildManifest(child: KubeObject): void {
+    const copied = podAnnotationNames(child).find((name) => name.startsWith(inventoryPrefix));
+    if (copied === undefined) return;
+    const message =
+      `the pod template of ${child.kind} ${child.metadata.name} has the annotation ${copied}, which comes from copying ctx.annotations; ` +
+      'its value changes with the children, which restarts pods or reruns a Job. Leave it out with ' +
+      `Object.fromEntries(Object.entries(ctx.annotations).filter(([key]) => !key.startsWith('${inventoryPrefix}'))); ` +
+      'that changes the template once more';
+    this.#ports.advice.give(`inventory ${kindId(child)}`, message, child);
   }
 
   /** The API server ignores the status in a patch of the object, and all else in a patch of the status. */
@@ -103,4 +121,22 @@ export class ReconcileAdvice {
     const message = `the operator has no permission to delete children outside their owner's namespace, so a deleted owner would stay Terminating; ${remedy}`;
     advice.give(`delete ${kindId(kind)}`, message, kind);
   }
+}
+
+function podAnnotationNames(child: KubeObject): readonly string[] {
+  const { spec } = child as Templated;
+  const template = spec?.template ?? spec?.jobTemplate?.spec?.template;
+  return Object.keys(template?.metadata?.annotations ?? {});
+}
+
+function immutableRemedy(kind: ResourceKind): string {
+  if (holdsData(kind)) return 'revert the field, because deleting this child can destroy the data that it holds';
+  if (kind.apiVersion === 'apps/v1' && kind.kind === 'StatefulSet') {
+    return (
+      "ctx.apply(child, { onImmutable: 'orphan' }) would recreate the StatefulSet, and leave its pods and claims as they are. " +
+      'That does not work for another selector, serviceName or set of claim templates. ' +
+      "Those need 'replace', which stops all pods together, and deletes their claims under whenDeleted: Delete"
+    );
+  }
+  return "ctx.apply(child, { onImmutable: 'replace' }) would delete the child and its dependents, such as pods, and recreate only what the manifest holds";
 }

@@ -10,7 +10,7 @@ const gracePeriodMs = 60_000;
 /** An event's message has at most 1,024 bytes. */
 const namedChildren = 3;
 const finalizerRemedy =
-  'if they stay, restore the controller that handles their finalizers, or remove those finalizers';
+  'if they stay, restore the controller that handles their finalizers, or remove those finalizers, which skips their cleanup';
 
 export async function reportWaitingOwner(
   { logger, recorder, clock }: ContextEnvironment,
@@ -42,7 +42,7 @@ export async function reportWaitingOwner(
 function remedyFor(terminating: readonly KubeObject[]): string {
   const [claim] = terminating.flatMap((child) => claimKeyOf(child) ?? []);
   if (claim === undefined) return finalizerRemedy;
-  return `a volume goes only after its PersistentVolumeClaim ${formatKey(claim)}; if it stays, delete that claim and the workload that uses it, or let .onDelete() do that`;
+  return `a volume goes only after its PersistentVolumeClaim ${formatKey(claim)}; if it stays, delete that claim and the workload that uses it, or let .onDelete() do that; the volume's data is then lost unless its reclaim policy is Retain`;
 }
 
 function nameOf(child: KubeObject): string {
