@@ -87,7 +87,9 @@ export class Site implements AsyncDisposable {
     const objects = new TestObjects(client, [Check], new OperatorLog());
     const definition = `${Check.plural}.${Check.apiVersion.split('/')[0]}`;
     if ((await objects.get(CustomResourceDefinition, definition)) !== undefined) {
-      throw new CannotStart(`the CRD ${definition} exists and lacks the label ${label}; delete it first`);
+      throw new CannotStart(
+        `the CRD ${definition} exists and lacks the label ${label}; delete it first, which deletes all its objects`,
+      );
     }
 
     opened.defer(() => removeAll(client));

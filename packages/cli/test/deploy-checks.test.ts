@@ -111,7 +111,7 @@ describe('refuses', () => {
     await using t = await simulatedCluster();
     await applyAll((await release({ VALIDATE: 'true' })).objects.map(withoutInventory), t.cluster);
     await expect(t.deploy(await release(env))).rejects.toThrow(
-      `lacks this operator's label ${inventoryLabel}; deploy the installed release unchanged to label it, or run ${command}`,
+      `lacks this operator's label ${inventoryLabel}; deploy the installed release unchanged to label it, or, if it and its dependents may be lost, run ${command}`,
     );
   });
 

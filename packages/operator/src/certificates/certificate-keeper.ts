@@ -170,23 +170,24 @@ export class CertificateKeeper implements AsyncDisposable {
   async #read(data: SecretData = {}): Promise<void> {
     const { purpose, secret, hosts, isExternal } = this.#options;
     const title = `Secret ${secret.namespace}/${secret.name}`;
+    const afterDeletion = 'a deletion discards its keys, and k8sop issues certificates from a new CA';
     const leaf = parseKeyPair(data, 'tls');
     this.#certificates = undefined;
     if (!isExternal && !isComplete(data)) {
       throw new Error(
-        `${title} was not created by k8sop, and has no valid tls.crt, tls.key and ca.crt; correct or delete it`,
+        `${title} was not created by k8sop, and has no valid tls.crt, tls.key and ca.crt; correct or delete it (${afterDeletion})`,
       );
     }
     if (leaf === undefined) throw new Error(`${title} has no valid tls.crt and tls.key; check its Certificate`);
     if (isExternal) return this.#present(leaf, data);
     if (purpose === 'webhook' && !hosts.some((host) => isFor(leaf, host))) {
       throw new Error(
-        `${title} was not created by k8sop, and its tls.crt is not for ${hosts[0]}; correct or delete it`,
+        `${title} was not created by k8sop, and its tls.crt is not for ${hosts[0]}; correct or delete it (${afterDeletion})`,
       );
     }
     if (!this.#presented?.startsWith(leaf.certificate)) {
       this.#ports.logger.warn(
-        `using ${purpose} certificates that k8sop did not issue; renew them yourself, or delete the Secret`,
+        `using ${purpose} certificates that k8sop did not issue; renew them yourself, or delete the Secret (${afterDeletion})`,
         { secret: secret.name },
       );
     }

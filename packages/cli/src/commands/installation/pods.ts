@@ -73,7 +73,7 @@ export async function explainPod(pod: Pod, cluster: Cluster): Promise<string> {
   const state = isTerminating ? 'terminating' : status?.phase === 'Running' ? 'not ready' : 'pending';
   const node = spec?.nodeName === undefined ? '' : ` on the node ${spec.nodeName}`;
   const reason = (await isOnLostNode(pod, cluster))
-    ? `, which is unreachable; if it is powered off, run ${cluster.kubectl('delete', pod, '--force')}`
+    ? `, which is unreachable; a forced deletion could run the pod twice, so only if the node is powered off, run ${cluster.kubectl('delete', pod, '--force')}`
     : isTerminating && metadata.finalizers !== undefined
       ? `, and has the finalizers ${metadata.finalizers.join(', ')}`
       : unscheduled?.message && `: ${unscheduled.message}`;

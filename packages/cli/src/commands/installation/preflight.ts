@@ -106,7 +106,9 @@ export async function problemsOf(
       signal.throwIfAborted();
       if (error instanceof CommandError && error.code === 'DEPLOY_UNREACHABLE') throw error;
       const keep = isCrd(object) ? 'put the value into the kind or its CRD file' : 'put the value into k8sop.config.ts';
-      const fix = isStatusError(error, 409) ? `; ${keep}, or take the field over with --force-conflicts` : '';
+      const fix = isStatusError(error, 409)
+        ? `; ${keep}, or take the field over with --force-conflicts, which overwrites the other manager's value`
+        : '';
       problems.push(`${titleOf(object)}: ${messageOf(error)}${fix}`);
     });
   await Promise.all(objects.map(attempt));
@@ -144,7 +146,7 @@ async function checkDeletion(object: KubeObject, installation: InstallationName,
   // The workload replaces a deleted pod.
   if (object.kind === 'Pod' || labels?.[inventoryLabel] === inventoryOf({ metadata: installation }))
     return await cluster.delete(object, true);
-  const fix = `deploy the installed release unchanged to label it, or run ${cluster.kubectl('delete', object, ...(isWorkload(object) ? ['--cascade=foreground'] : []))}`;
+  const fix = `deploy the installed release unchanged to label it, or, if it and its dependents may be lost, run ${cluster.kubectl('delete', object, ...(isWorkload(object) ? ['--cascade=foreground'] : []))}`;
   throw new CommandError(
     'DEPLOY_WRITE_FAILED',
     `it must be deleted, but lacks this operator's label ${inventoryLabel}; ${fix}`,

@@ -48,7 +48,7 @@ export async function assertDeployable(release: Release, installation: Installat
   const unserved = (await convertedCrds(name, cluster).catch(ignoring(403)))?.find((crd) => !current.has(titleOf(crd)));
   if (unserved === undefined) return;
   throw rejection(
-    `this release drops ${unserved.metadata.name}, whose conversion the operator serves; first remove its old versions, or delete it`,
+    `this release drops ${unserved.metadata.name}, whose conversion the operator serves; first remove its old versions, or delete it, which deletes all its objects`,
   );
 }
 
@@ -75,7 +75,8 @@ function assertOfInstallation(object: KubeObject, installation: InstallationName
   const { labels = {}, managedFields = [] } = object.metadata;
   const title = titleOf(object);
   if (managedFields.some(({ manager }) => manager === 'kubectl-client-side-apply') && object.kind !== 'Namespace') {
-    const fix = 'apply the installed release once with kubectl apply --server-side --force-conflicts';
+    const fix =
+      'apply the installed release once with kubectl apply --server-side --force-conflicts, which overwrites later edits of its fields';
     throw rejection(
       `${title} was applied client-side, so ${verb === 'deploy' ? 'fields that a release drops' : 'objects'} would stay; ${fix}`,
     );

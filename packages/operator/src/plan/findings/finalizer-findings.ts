@@ -107,7 +107,7 @@ function ofKeptKind(
   );
   const isCertain = installed.namespaceSelectors !== undefined || !hadSelector;
   return hangs(
-    '.namespaceSelector() excludes its namespace; delete the object first, unless another shard watches it',
+    '.namespaceSelector() excludes its namespace; unless another shard watches it, first delete the object, which also deletes its children',
     isCertain ? 'fails' : 'unknown',
   );
 }
@@ -119,7 +119,8 @@ function ofDroppedKind(name: string, { object, grant }: Held, { finalizers }: In
   const isOurs =
     finalizers !== undefined || name.startsWith(defaultFinalizer({ ...object, plural: '', namespaced: true }, ''));
   const effect = isOurs ? `so a deletion hangs on the finalizer ${name}` : `and ${name} may be its finalizer`;
-  const fix = 'first delete the objects, or deploy a release that lists the finalizer in .adoptFrom({ finalizers })';
+  const fix =
+    'first delete the objects, which also deletes their children, or deploy a release that lists the finalizer in .adoptFrom({ finalizers })';
   const summary = `the operator no longer reconciles ${pluralOf(object.kind)}, ${effect}; ${fix}`;
   return note(isOurs ? 'fails' : 'unknown', summary, subjectOf(object));
 }

@@ -107,7 +107,7 @@ function conversionFindings({ snapshot, manifests, workload }: Installation): re
       ({ name, served, storage }) => served || storage || status?.storedVersions?.includes(name),
     );
     if (!isOurs || used.length < 2 || crdsIn(manifests).some((one) => one.metadata.name === metadata.name)) return [];
-    const summary = `no pod will convert between ${used.map(({ name }) => name).join(' and ')}, so requests fail; first remove its old versions, or delete it`;
+    const summary = `no pod will convert between ${used.map(({ name }) => name).join(' and ')}, so requests fail; first remove its old versions, or delete it, which deletes all its objects`;
     return [note('fails', summary, subjectOf(crd))];
   });
 }

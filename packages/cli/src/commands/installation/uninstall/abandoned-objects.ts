@@ -47,12 +47,14 @@ export async function assertNothingAbandoned(
     const what = `cannot list ${hidden.map(pluralOf).join(', ')} in all namespaces (forbidden), which show where objects may have the operator's finalizer`;
     throw blocked(what, ['use a context with permission to list them']);
   }
-  const deleteThem = 'delete these objects while the operator runs';
+  const deleteThem = 'delete these objects while the operator runs, which also deletes their children';
   for (const crd of converted) {
     const objects = await cluster.list(storedKind(crd), { metadataOnly: true }).catch((cause: unknown) => {
       if (!isStatusError(cause, 500)) throw cause;
       const what = `the objects of ${crd.metadata.name} need the operator's conversion, which fails (${printable(cause.message)})`;
-      throw blocked(what, ['deploy a release that works, and then delete these objects']);
+      throw blocked(what, [
+        'deploy a release that works, and then delete these objects, which also deletes their children',
+      ]);
     });
     if (objects.length === 0) continue;
     const keepThem = `to keep them, deploy a release in which their kind has only one version; first run ${cluster.k8sop(['migrate'], {})}`;

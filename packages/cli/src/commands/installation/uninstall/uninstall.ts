@@ -67,7 +67,10 @@ export async function uninstall(
   await runSteps(steps, cluster, { force: true, lock });
   print('removed', `${applied.length} objects`);
   const late = keepsFinalizers ? undefined : await abandonedFinalizers(inventory, cluster);
-  if (late !== undefined) warn(`the operator has set a finalizer while it stopped; remove ${late} with kubectl edit`);
+  if (late !== undefined)
+    warn(
+      `the operator has set a finalizer while it stopped; remove ${late} with kubectl edit, which skips that cleanup`,
+    );
 }
 
 function uninstallSteps({ installation, applied }: Inventory, crds: readonly Crd[]): Step[] {
