@@ -53,7 +53,7 @@ export function helloProblem(own: Hello, theirs: Hello, seen: Hello | undefined)
 
 /** The advice in errors about a node of another cluster. */
 export const wrongClusterAdvice =
-  'if it is to join this one, give it an empty data directory; if not, give each cluster a Service and a name of its own';
+  'if it is to join this one, move its data aside and give it an empty data directory; if not, give each cluster a Service and a name of its own';
 
 /** A node without a cluster may talk to the members of any, and they to it: it is about to join. */
 function membershipProblem(own: Hello, theirs: Hello): string | undefined {

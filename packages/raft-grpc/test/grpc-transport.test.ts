@@ -84,7 +84,7 @@ describe('a hello', () => {
     {
       why: 'another cluster',
       hello: { clusterId: 'other' },
-      says: 'cluster other, not c: if it is to join this one, give it an empty',
+      says: 'cluster other, not c: if it is to join this one, move its data aside',
     },
     { why: 'another generation', hello: { generation: 2 }, says: 'generation' },
     { why: 'an unknown protocol', hello: { protocolMin: 7, protocolMax: 9 }, says: 'protocol' },

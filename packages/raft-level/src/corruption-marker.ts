@@ -6,7 +6,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncDirectory } from './synced-file.ts';
 
-const pathIn = (directory: string): string => join(directory, 'meta', 'condemned');
+export const corruptionMarkerName = 'condemned';
+
+const pathIn = (directory: string): string => join(directory, 'meta', corruptionMarkerName);
 
 /** Durable when resolved. */
 export async function markCorrupt(directory: string, reason: string): Promise<void> {

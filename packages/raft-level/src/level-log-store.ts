@@ -118,21 +118,13 @@ export class LevelLogStore implements LogStore {
       throw outOfRange(`entry ${from} is outside ${firstIndex} to ${this.#lastIndex}`);
     }
     const generation = this.#generation;
-    const entries: Entry[] = [];
-    let sizeBytes = 0;
-    for (let index = from; index <= Math.min(to, this.#lastIndex); index++) {
-      const record = await this.#parts.database.record(index);
-      if (record?.entry === undefined) {
-        if (index < this.#parts.meta.current.firstIndex) throw outOfRange(`entry ${index} was compacted away`);
-        if (generation !== this.#generation) throw outOfRange(`entry ${index} was truncated while it was read`);
-        throw corrupt(this.#parts.directory, `entry ${index} ${record ? 'has a bad checksum' : 'is missing'}`);
-      }
-      sizeBytes += record.entry.data.byteLength;
-      if (entries.length > 0 && sizeBytes > maxBytes) break;
-      entries.push(record.entry);
-      signal.throwIfAborted();
-    }
-    return entries;
+    const { entries, problem } = await this.#parts.database.read({ from, to: Math.min(to, this.#lastIndex), maxBytes });
+    signal.throwIfAborted();
+    if (problem === undefined) return entries;
+    const index = from + entries.length;
+    if (index < this.#parts.meta.current.firstIndex) throw outOfRange(`entry ${index} was compacted away`);
+    if (generation !== this.#generation) throw outOfRange(`entry ${index} was truncated while it was read`);
+    throw corrupt(this.#parts.directory, `entry ${index} ${problem}`);
   }
 
   async createSnapshot(meta: SnapshotMeta, { signal }: WaitOptions): Promise<SnapshotSink> {
@@ -171,6 +163,7 @@ export class LevelLogStore implements LogStore {
       await database.write({ removeFrom: firstIndex, removeTo, entries: [], generation });
       this.#removeBelow(firstIndex);
       watermark.write({ generation, lastIndex: snapshot.index, commit: snapshot.index });
+      await snapshots.removeReplaced(snapshot);
     });
   }
 

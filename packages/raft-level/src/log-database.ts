@@ -1,6 +1,6 @@
 /** The LevelDB database `log/`: entries and the truncation generation. Knows keys and values, not rules. */
 import { join } from 'node:path';
-import type { Entry, LogIndex } from '@k8sop/raft-core';
+import type { Entry, LogIndex, ReadRange } from '@k8sop/raft-core';
 import { ClassicLevel } from 'classic-level';
 import { decodeEntry, decodeGeneration, encodeEntry, encodeGeneration } from './entry-codec.ts';
 import { entryKey, entryKeyRange, generationKey, indexOfKey } from './key-codec.ts';
@@ -10,6 +10,17 @@ import { corrupt, storageError } from './storage-error.ts';
 const sliceKeys = 250;
 /** Space that removed entries may still occupy: compacting for less would add work at each start and each snapshot. */
 const maxRemovedBytes = 8 * 1024 * 1024;
+
+/** What the key and the header add to an entry's data. */
+const recordOverheadBytes = 22;
+/** The most that one trip through the thread pool reads. */
+const maxTrip = { records: 4_096, bytes: 16 * 1024 * 1024 } as const;
+
+export interface ReadResult {
+  readonly entries: readonly Entry[];
+  /** Set if the read ended at an unreadable record, which follows `entries`. */
+  readonly problem?: 'is missing' | 'has a bad checksum';
+}
 
 /** One record as stored; `entry` is undefined when corrupt. */
 export interface StoredRecord {
@@ -76,10 +87,35 @@ export class LogDatabase {
     return index;
   }
 
-  /** One record; undefined when missing. */
-  async record(index: LogIndex): Promise<StoredRecord | undefined> {
-    const value = await this.#guard(this.#level.get(entryKey(index)));
-    return value === undefined ? undefined : { index, entry: decodeEntry(index, value) };
+  /**
+   * The entries of a range within `maxBytes` of data, and at least one. They are read together: with one trip through the thread pool for
+   * each, a busy leader would read its log more slowly than it writes it.
+   */
+  async read({ from, to, maxBytes }: ReadRange): Promise<ReadResult> {
+    const count = to - from + 1;
+    const tripRecords = Math.min(count, maxTrip.records);
+    const highWaterMarkBytes = Math.min(maxBytes + recordOverheadBytes * tripRecords, maxTrip.bytes);
+    const iterator = this.#level.iterator({ gte: entryKey(from), lte: entryKey(to), highWaterMarkBytes });
+    const entries: Entry[] = [];
+    let sizeBytes = 0;
+    try {
+      while (entries.length < count) {
+        const rows = await this.#guard(iterator.nextv(tripRecords));
+        if (rows.length === 0) return { entries, problem: 'is missing' };
+        for (const [key, value] of rows) {
+          const index = from + entries.length;
+          if (indexOfKey(key) !== index) return { entries, problem: 'is missing' };
+          const entry = decodeEntry(index, value);
+          if (entry === undefined) return { entries, problem: 'has a bad checksum' };
+          sizeBytes += entry.data.byteLength;
+          if (entries.length > 0 && sizeBytes > maxBytes) return { entries };
+          entries.push(entry);
+        }
+      }
+      return { entries };
+    } finally {
+      await iterator.close();
+    }
   }
 
   /** Removes `removeFrom..removeTo`, appends `entries`, and sets the generation where given: one synced batch. */

@@ -20,7 +20,7 @@ import { WatermarkFile, watermarkName } from './watermark-file.ts';
 export interface LevelLogStoreOptions {
   /** The node's own directory, on a local disk. Created when missing; one process at a time. */
   readonly directory: string;
-  /** The new storage's identity. @default a random uuid */
+  /** The new storage's identity. A wiped disk that gets its old uuid again can lose acknowledged writes. @default a random uuid */
   readonly newUuid?: () => string;
   /** Free bytes of the directory's file system. @default `statfs` */
   readonly freeBytes?: FreeBytes;

@@ -46,6 +46,13 @@ export function storageError(directory: string, what: string, error: unknown): R
   return new RaftError('STORAGE_FAILED', `${what} in ${directory} failed: ${text}`, { cause: error });
 }
 
+/** For the files of backups and restores: gives a code to a failed system call. Any other error passes through. */
+export function fileError(what: string, error: unknown): unknown {
+  if (!(error instanceof Error && 'syscall' in error)) return error;
+  if (!isDiskFull(error)) return new RaftError('STORAGE_FAILED', `${what}: ${error.message}`, { cause: error });
+  return new RaftError('STORAGE_FULL', `${what}: ${error.message}; free space or use another disk`, { cause: error });
+}
+
 /** No space, whether reported by the file system, a quota, a limit of the process, or a LevelDB message. */
 export function isDiskFull(error: unknown): boolean {
   return /ENOSPC|EDQUOT|EFBIG|no space left|quota exceeded|file too large/i.test(describe(error));

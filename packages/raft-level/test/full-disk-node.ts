@@ -2,12 +2,14 @@
  * Full-disk scenarios, run by a process that has a small file system of its own and may fill it to the last byte. `node
  * full-disk-node.ts SCENARIO DIRECTORY` prints what happened as one line of JSON.
  */
-import { closeSync, fstatSync, ftruncateSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { closeSync, fstatSync, ftruncateSync, mkdirSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { configurationOf, type Entry, type LogStore, type SnapshotRef } from '@k8sop/raft-core';
 import { lastReserveBytes } from '../src/disk-space.ts';
-import { type Content, entry, openStore, reopen, signal } from './data-directory.ts';
+import { backupDataDirectory, restoreDataDirectory } from '../src/index.ts';
+import { type Content, entry, newDirectory, openStore, removeDirectories, reopen, signal } from './data-directory.ts';
 
 const [, , scenario = '', root = ''] = process.argv;
 const directory = join(root, 'data');
@@ -244,7 +246,43 @@ const scenarios: Readonly<Record<string, () => Promise<unknown>>> = {
     freeDisk();
     return { whileFull, found: brief(await reopen(directory)) };
   },
+
+  async backup() {
+    const elsewhere = newDirectory();
+    const readOnly = join(root, 'read-only');
+    const store = await openStore(directory);
+    await vote(store, 1);
+    await append(store, [piece(1), piece(2)]);
+    mkdirSync(readOnly);
+    execFileSync('mount', ['--bind', '-o', 'ro', directory, readOnly]);
+    const whileRunning = [directory, readOnly].map((source) =>
+      backupInOtherProcess(source, join(elsewhere, 'running')),
+    );
+    await store[Symbol.asyncDispose]();
+
+    fillDisk();
+    const ontoFullDisk = await outcomeOf(backupDataDirectory({ directory, file: join(root, 'backup') }));
+    process.env['TMPDIR'] = root;
+    const file = join(elsewhere, 'full');
+    await backupDataDirectory({ directory, file });
+    await backupDataDirectory({ directory: readOnly, file: join(elsewhere, 'read-only') });
+
+    fillDisk(lastReserveBytes + 4 * mebibyte); // enough to open a store, but not to append
+    const target = join(root, 'restored');
+    const restore = await outcomeOf(restoreDataDirectory({ file, directory: target, id: 1 }));
+    const files = { backups: readdirSync(elsewhere), disk: readdirSync(root), target: readdirSync(target) };
+    removeDirectories();
+    return { whileRunning, ontoFullDisk, restore, files };
+  },
 };
+
+/** Returns the error's message. */
+function backupInOtherProcess(source: string, file: string): string {
+  const program = `import { backupDataDirectory } from '${import.meta.resolve('../src/index.ts')}';
+    await backupDataDirectory(${JSON.stringify({ directory: source, file })}).catch((error) => console.log(error.message));`;
+  return spawnSync(process.execPath, [...process.execArgv, '--input-type=module', '-e', program], { encoding: 'utf8' })
+    .stdout;
+}
 
 /** Writes the rest in small chunks until one is rejected. */
 async function fillSink(sink: Awaited<ReturnType<LogStore['receiveSnapshot']>>, content: Buffer): Promise<string> {

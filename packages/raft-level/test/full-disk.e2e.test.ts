@@ -46,6 +46,15 @@ describe.skipIf(!mountable)(`a full disk${where}`, { timeout: 120_000 }, () => {
     });
   });
 
+  it('can be backed up once its node has stopped, also read-only, and keeps no file of a failed backup or restore', () => {
+    expect(runScenario('backup')).toEqual({
+      whileRunning: [expect.stringContaining('is in use'), expect.stringContaining('is in use')],
+      ontoFullDisk: 'STORAGE_FULL',
+      restore: 'STORAGE_FULL',
+      files: { backups: ['full', 'read-only'], disk: ['data', 'filler', 'read-only', 'restored'], target: [] },
+    });
+  });
+
   it('that the log itself fills still accepts votes, the snapshot and the compaction that empty it', () => {
     const result = runScenario('own-growth') as { acknowledged: number };
     const { acknowledged } = result;

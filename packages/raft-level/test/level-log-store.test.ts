@@ -116,6 +116,18 @@ describe('restart', () => {
   });
 });
 
+it('installSnapshot removes the snapshot that it replaces, and keeps a later one that waits', async () => {
+  const directory = newDirectory();
+  await using store = await openStore(directory);
+  const snapshots = [5, 6, 7].map((index) => ({ ...metaAt(index), sizeBytes: 0, checksum: 0 }));
+  for (const snapshot of snapshots) {
+    await using sink = await store.receiveSnapshot(snapshot, { signal });
+    await sink.finish({ signal });
+  }
+  for (const snapshot of snapshots.slice(0, 2)) await store.installSnapshot(snapshot, { signal });
+  expect(readdirSync(join(directory, 'snapshots'))).toEqual(['6-1-00000000.snap', '7-1-00000000.snap']);
+});
+
 describe('two transfers of one snapshot', () => {
   const content = Buffer.alloc(200_000, 'state ');
   const announced: SnapshotRef = { ...metaAt(5), sizeBytes: content.byteLength, checksum: crc32(content) };
@@ -336,9 +348,9 @@ describe('reads concurrent with a truncation', () => {
   it('that are in progress fail with STORAGE_OUT_OF_RANGE, not as corrupt', async () => {
     await using store = await openStore(newDirectory());
     await fill(store, 3);
-    vi.spyOn(LogDatabase.prototype, 'record').mockImplementationOnce(async function (this: LogDatabase, index) {
+    vi.spyOn(LogDatabase.prototype, 'read').mockImplementationOnce(async function (this: LogDatabase, range) {
       await store.append({ truncateFrom: 3, entries: [], commit: 0 }, { signal });
-      return await this.record(index);
+      return await this.read(range);
     });
     await expect(store.read({ from: 3, to: 3, maxBytes: 100 }, { signal })).rejects.toMatchObject({
       code: 'STORAGE_OUT_OF_RANGE',

@@ -2,7 +2,7 @@
  * The core's inputs. Each event documents who raises it and what it assumes; an invalid event throws `RaftError` and
  * changes nothing.
  */
-import type { ConfigurationChange } from '../configuration.ts';
+import type { Configuration, ConfigurationChange } from '../configuration.ts';
 import type { Entry, Timing } from '../entry.ts';
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Message } from '../message.ts';
@@ -15,6 +15,8 @@ export type RaftEvent =
    * write waits for space, so a leader resigns after one election timeout instead of 5 s.
    */
   | { readonly type: 'tick'; readonly lateMs: number; readonly storageFull?: boolean }
+  /** Write entry 1 of a new cluster; every initial member passes the same configuration. Ignored once the log has an entry. */
+  | { readonly type: 'bootstrap'; readonly configuration: Configuration }
   /** Try to become leader now; starts with a pre-vote and still honours vote promises. Ignored by non-voters. */
   | { readonly type: 'campaign' }
   /** A peer's message; `senderUuid` is attested by the transport's hello. */

@@ -222,7 +222,10 @@ function leaderClaimProblem(state: RaftState, message: LeaderMessage): string | 
 /** Compares a leader's message with the entries committed here, before the message has any effect. */
 function assertHistory(state: RaftState, message: Message): void {
   if (message.type === 'heartbeat') assertLogWhole(state, message);
-  if (message.type === 'append') assertCommittedKept(state, message.from, message.entries);
+  if (message.type === 'append') {
+    assertCommittedKept(state, message.from, message.entries);
+    assertCommittedKept(state, message.from, [{ index: message.prevIndex, term: message.prevTerm }]);
+  }
   if (message.type === 'snapshot') assertCommittedKept(state, message.from, [message.snapshot]);
 }
 
@@ -236,12 +239,17 @@ function assertCommittedKept(
   claimed: readonly { readonly index: LogIndex; readonly term: Term }[],
 ): void {
   if (claimed[0] === undefined || claimed[0].index > commit) return;
-  const other = claimed.find(({ index, term }) => index <= commit && (log.termAt(index) ?? term) !== term);
+  const boundaryTerm = log.termAt(log.boundaryIndex) ?? 0;
+  const other = claimed.find(({ index, term }) => {
+    if (index < log.boundaryIndex) return term > boundaryTerm; // terms never fall, so no compacted entry has a later one
+    return index <= commit && !log.matches(index, term);
+  });
   if (other === undefined) return;
   const { index, term } = other;
+  const ownTerm = log.termAt(index) ?? `${boundaryTerm} or earlier`;
   throw new RaftError(
     'STORAGE_CORRUPT',
-    `entry ${index} of term ${log.termAt(index)} is committed here, and the leader ${from} has one of term ${term} in its place: ` +
+    `entry ${index} of term ${ownTerm} is committed here, and the leader ${from} has one of term ${term} in its place: ` +
       'another node lost what it had synced, or an older copy of its disk was put back',
   );
 }

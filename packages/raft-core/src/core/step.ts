@@ -1,4 +1,6 @@
 /** Dispatches events. Checks come first: a rejected event throws and has changed nothing. */
+import { type Configuration, configurationProblem, encodeConfiguration } from '../configuration.ts';
+import { entryTypeCode } from '../entry.ts';
 import { RaftError } from '../errors.ts';
 import { assertNever } from '../invariant.ts';
 import { handleApplied } from './applied.ts';
@@ -34,6 +36,9 @@ function dispatchEvent(state: RaftState, event: RaftEvent): void {
   switch (event.type) {
     case 'tick':
       tick(state, event);
+      break;
+    case 'bootstrap':
+      bootstrap(state, event.configuration);
       break;
     case 'campaign':
       campaign(state, 'on request');
@@ -79,7 +84,18 @@ function dispatchEvent(state: RaftState, event: RaftEvent): void {
 
 type Report = Exclude<
   RaftEvent,
-  { type: 'tick' | 'campaign' | 'message' | 'propose' | 'proposeTiming' | 'confChange' | 'readIndex' | 'transfer' }
+  {
+    type:
+      | 'tick'
+      | 'bootstrap'
+      | 'campaign'
+      | 'message'
+      | 'propose'
+      | 'proposeTiming'
+      | 'confChange'
+      | 'readIndex'
+      | 'transfer';
+  }
 >;
 
 /** Events with which the driver reports the completion of effects. */
@@ -128,6 +144,15 @@ function tick(state: RaftState, event: Tick): void {
   if (isLeading(state)) tickLeader(state, event);
   else tickFollower(state);
   leaveJointWhenDue(state);
+}
+
+/** Entry 1 of term 1 counts as committed, because each initial member writes the same. */
+function bootstrap(state: RaftState, configuration: Configuration): void {
+  rejectIf(configuration.voters.length === 0 ? 'it has no voter' : configurationProblem(configuration), 'bootstrap');
+  if (state.log.lastIndex > 0 || state.installing !== null) return;
+  state.term = Math.max(state.term, 1);
+  state.log.append(1, entryTypeCode('configuration'), encodeConfiguration(configuration));
+  state.commit = 1;
 }
 
 function lostPeer(state: RaftState, peer: number): void {

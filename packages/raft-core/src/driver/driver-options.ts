@@ -44,14 +44,18 @@ export interface RaftDriverOptions extends CoreSettings {
   readonly bootId: string;
   /** Aborts the start and, later, stops the node. */
   readonly signal?: AbortSignal;
-  /** Creates a cluster when the storage is empty; ignored when it is not. */
+  /**
+   * Creates a cluster when the storage is empty; ignored when it is not. Prefer `RaftDriver.enter`: a wiped disk that bootstraps again
+   * under its old uuid can lose acknowledged writes.
+   */
   readonly bootstrap?: BootstrapOptions;
   /** Without a listener, revocations are acknowledged immediately. */
   readonly leadership?: LeadershipListener;
   readonly tracer?: Tracer;
   /**
    * The disk is full, and a write or a leader's snapshot waits for room. Called at each attempt. A write is retried after 50 ms, with
-   * exponential backoff up to 5 s. A snapshot is retried when the leader sends it again, within 10 s.
+   * exponential backoff up to 5 s. A snapshot is retried when the leader sends it again, within 10 s. Also called when this
+   * node's own snapshot does not fit; its log then grows until the next snapshot is due.
    */
   readonly onStorageFull?: (error: Error) => void;
   /** Why a node must not join, or undefined to let it in as a learner. @default every node may join */

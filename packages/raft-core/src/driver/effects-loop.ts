@@ -100,7 +100,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
       },
       onFailure: (error) => this.#fail(error),
     });
-    this.cluster = new OwnCluster({ loop: this, background: this.#background, identity: stored.identity });
+    this.cluster = new OwnCluster({ loop: this, background: this.#background, stored });
     this.#admission = new PeerAdmission({ options, core, identity: () => this.cluster.identity, changeMembership });
     this.snapshots = new SnapshotWork({
       loop: this,
@@ -221,7 +221,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
     const pendingMs = this.#disk.tick({ nowMs, lateMs });
     if (pendingMs !== undefined) this.trace({ type: 'slowWrite', pendingMs });
     this.proposals.expire(nowMs, this.#ledTerm);
-    this.input({ type: 'tick', lateMs, storageFull: this.#disk.isFull });
+    if (!this.cluster.awaitsEnter) this.input({ type: 'tick', lateMs, storageFull: this.#disk.isFull });
     if (this.snapshots.isRequested && !this.#applying && !this.#stopped) this.snapshots.makeWhenDue();
     this.#nextTick?.resolve();
     this.#nextTick = undefined;
@@ -435,6 +435,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
       this.#disk.isFull = true;
       this.trace({ type: 'storageRetry', reason: error.message, delayMs });
       this.options.onStorageFull?.(error);
+      this.snapshots.releaseHeldEntries();
       await this.snapshots.compact();
     };
     return { signal: this.#controller.signal, clock: this.options.clock, onRetry };

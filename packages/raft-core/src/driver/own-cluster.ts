@@ -1,7 +1,8 @@
 /** The cluster that this node belongs to, and how the node asks to join it or to leave it. */
+import { isNewlyRestored } from '../backup/restore-marks.ts';
 import { RaftError } from '../errors.ts';
 import type { NodeId } from '../ids.ts';
-import type { StoreIdentity } from '../ports/log-store.ts';
+import type { StoredState, StoreIdentity } from '../ports/log-store.ts';
 import type { JoinAnswer } from '../ports/transport.ts';
 import type { BackgroundWork } from './background-work.ts';
 import { cancellable } from './cancellable.ts';
@@ -15,16 +16,19 @@ export interface OwnClusterParts {
   readonly loop: Pick<DriverLoop, 'options' | 'core' | 'wait' | 'retrying'>;
   readonly background: BackgroundWork;
   /** As the storage had it when it was opened. */
-  readonly identity: StoreIdentity;
+  readonly stored: StoredState;
 }
 
 export class OwnCluster {
+  /** The storage is newly restored. The node does not campaign until `enter` has found no other cluster among its contacts. */
+  awaitsEnter: boolean;
   readonly #parts: OwnClusterParts;
   #identity: StoreIdentity;
 
   constructor(parts: OwnClusterParts) {
     this.#parts = parts;
-    this.#identity = parts.identity;
+    this.#identity = parts.stored.identity;
+    this.awaitsEnter = isNewlyRestored(parts.stored);
   }
 
   get identity(): StoreIdentity {
@@ -43,7 +47,7 @@ export class OwnCluster {
           `${clusterId}, generation ${cluster.generation}`,
       );
     }
-    await this.#save(answer, signal);
+    await this.save(answer, signal);
     return answer;
   }
 
@@ -60,7 +64,8 @@ export class OwnCluster {
     return options.transport.join(contact, { ...request, member: { id: options.id, uuid: core.uuid } }, { signal });
   }
 
-  async #save({ clusterId, generation }: ClusterName, signal: AbortSignal): Promise<void> {
+  /** Binds the storage to a cluster. @throws `RAFT_WRONG_CLUSTER` if it belongs to another. */
+  async save({ clusterId, generation }: ClusterName, signal: AbortSignal): Promise<void> {
     const known = this.#identity;
     if (known.clusterId === clusterId && known.generation === generation) return;
     if (known.clusterId !== '') {

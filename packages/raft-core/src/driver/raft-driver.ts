@@ -1,4 +1,5 @@
 /** The public API of a running node. `effects-loop.ts` executes the resulting effects. */
+import { createSnapshotBackup } from '../backup/create-backup.ts';
 import type { ConfigurationChange } from '../configuration.ts';
 import type { RaftStatus } from '../core/status.ts';
 import type { Timing } from '../entry.ts';
@@ -11,6 +12,7 @@ import { cancellable } from './cancellable.ts';
 import { encodeEnvelope, encodeOpening, type Session } from './command-envelope.ts';
 import type { DriverLimits } from './driver-options.ts';
 import { EffectsLoop, type LoopParts } from './effects-loop.ts';
+import { enterCluster, type EnterOptions, type EnterOutcome } from './enter-cluster.ts';
 import type { ClusterName } from './own-cluster.ts';
 import type { ProposalResult } from './proposal-tracker.ts';
 
@@ -46,6 +48,19 @@ export class RaftDriver implements AsyncDisposable {
   /** Starts transport and ticks; called once by `startRaftDriver`. */
   async start(): Promise<void> {
     await this.#loop.start();
+  }
+
+  /**
+   * Makes this node part of its cluster, whatever its storage holds. Call it at each start, on a node without `bootstrap` whose storage has
+   * a random uuid.
+   *
+   * A node with a log resumes immediately. An empty node bootstraps only together with all initial members, and otherwise waits until it
+   * can join as a learner. A newly restored node leads only after this call has found no other cluster among the contacts.
+   * @throws `RAFT_WRONG_CLUSTER` on a newly restored node, if another cluster has a leader. `RAFT_INVALID_OPTION`, `RAFT_STOPPED`, the
+   * signal's reason.
+   */
+  async enter(options: EnterOptions): Promise<EnterOutcome> {
+    return await enterCluster(this.#loop, options);
   }
 
   /**
@@ -178,6 +193,16 @@ export class RaftDriver implements AsyncDisposable {
     return core.status().snapshotIndex;
   }
 
+  /**
+   * Takes a snapshot on the leader, and resolves with a backup that streams it. The backup has every write that was acknowledged before
+   * the call. Writes continue while it is read. @throws as `readIndex` and `takeSnapshot`.
+   */
+  async backup(options: CallOptions = {}): Promise<AsyncIterable<Uint8Array>> {
+    await this.readIndex(options);
+    await this.takeSnapshot(options);
+    return createSnapshotBackup(this.#loop.options.store, { signal: options.signal ?? this.#loop.wait().signal });
+  }
+
   /** Changes cluster-wide timing; resolves once it is applied here. @throws as `propose`. */
   async changeTiming(timing: Timing, options: CallOptions = {}): Promise<ProposalResult> {
     options.signal?.throwIfAborted();
@@ -205,7 +230,7 @@ export class RaftDriver implements AsyncDisposable {
 
   /** Campaigns as soon as vote promises allow; a hint, ignored by non-voters. */
   campaign(): void {
-    this.#loop.input({ type: 'campaign' });
+    if (!this.#loop.cluster.awaitsEnter) this.#loop.input({ type: 'campaign' });
   }
 
   /**
@@ -238,6 +263,11 @@ export class RaftDriver implements AsyncDisposable {
     return this.#loop.core.status();
   }
 
+  /** True from a leader's offer of a snapshot until this node has applied that index, also if it cannot store the snapshot. */
+  get needsSnapshot(): boolean {
+    return this.#loop.core.applied < this.#loop.snapshots.offeredIndex;
+  }
+
   /** The newest protocol version that all members speak: the log may hold only entries of that version. */
   get protocol(): number {
     return this.#loop.protocols.commonTo(this.#loop.core.configuration, this.#loop.options.id);
@@ -259,6 +289,12 @@ export class RaftDriver implements AsyncDisposable {
   #assertAccepting(signal: AbortSignal | undefined): void {
     signal?.throwIfAborted();
     this.#loop.assertRunning();
+    if (this.#loop.cluster.awaitsEnter) {
+      throw new RaftError(
+        'RAFT_NOT_LEADER',
+        'this node was restored from a backup, and leads only after enter() has resolved',
+      );
+    }
     const { maxPendingProposals } = this.#limits;
     if (this.#loop.proposals.count >= maxPendingProposals) {
       throw new RaftError('RAFT_PROPOSAL_DROPPED', `${maxPendingProposals} proposals are already pending; retry later`);

@@ -1,7 +1,7 @@
 /** When a snapshot of the local state is due, and how its image gets into storage. One at a time. */
 import type { Entry } from '../entry.ts';
 import { entriesSizeBytes } from '../entry.ts';
-import { isRaftError } from '../errors.ts';
+import { isRaftError, type RaftError } from '../errors.ts';
 import type { LogIndex, Term } from '../ids.ts';
 import type { LogStore, WaitOptions } from '../ports/log-store.ts';
 import type { SnapshotMeta, SnapshotRef } from '../snapshot.ts';
@@ -47,13 +47,13 @@ export class SnapshotMaker {
     return { ...now, term: this.#lastTerm };
   }
 
-  /** Writes an image; null when the disk is full (the next one comes later). */
+  /** Writes an image. Returns the error if the disk is full; the next snapshot comes when it is due. */
   async write(
     meta: SnapshotMeta,
     image: AsyncIterable<Uint8Array>,
     store: LogStore,
     wait: WaitOptions,
-  ): Promise<SnapshotRef | null> {
+  ): Promise<SnapshotRef | RaftError> {
     try {
       const sink = await store.createSnapshot(meta, wait);
       try {
@@ -63,7 +63,7 @@ export class SnapshotMaker {
         await sink[Symbol.asyncDispose]();
       }
     } catch (error) {
-      if (isRaftError(error, 'STORAGE_FULL')) return null;
+      if (isRaftError(error, 'STORAGE_FULL')) return error;
       throw error;
     } finally {
       this.#running = false;

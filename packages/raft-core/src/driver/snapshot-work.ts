@@ -2,7 +2,7 @@
  * A node's snapshot work: it creates snapshots and compacts the log, sends them to peers, and installs the leader's.
  */
 import type { Entry } from '../entry.ts';
-import { RaftError } from '../errors.ts';
+import { isRaftError, RaftError } from '../errors.ts';
 import type { LogIndex } from '../ids.ts';
 import type { SnapshotOffer } from '../message.ts';
 import type { SnapshotSink } from '../ports/log-store.ts';
@@ -10,6 +10,7 @@ import type { SnapshotRef } from '../snapshot.ts';
 import type { ApplyLoop } from './apply-loop.ts';
 import type { DriverLoop } from './driver-loop.ts';
 import type { DriverLimits } from './driver-options.ts';
+import { HeldEntries } from './held-entries.ts';
 import type { OrderingAudit } from './ordering-audit.ts';
 import { retryWhenFull } from './persist-effects.ts';
 import { snapshotIntake } from './snapshot-intake.ts';
@@ -30,12 +31,14 @@ export class SnapshotWork {
   readonly #loop: DriverLoop;
   readonly #maker: SnapshotMaker;
   readonly #transfers: SnapshotTransfers;
+  readonly #held = new HeldEntries(() => this.#loop.core.status());
   /** Own snapshot whose entries storage still holds, and the first entry to keep. */
   #uncompacted: { readonly snapshot: SnapshotRef; readonly firstIndex: LogIndex } | null = null;
   /** A caller waits for a snapshot that covers this index; 0 after a snapshot found the disk full. */
   #requestedIndex: LogIndex = 0;
   /** The index of the last snapshot that was begun or installed; 0 after one found the disk full. */
   #begunIndex: LogIndex = 0;
+  #offeredIndex: LogIndex = 0;
 
   constructor(parts: SnapshotParts) {
     this.#parts = parts;
@@ -44,9 +47,15 @@ export class SnapshotWork {
     this.#transfers = new SnapshotTransfers(parts.loop.options.clock);
   }
 
+  /** The highest index of a snapshot that a leader has offered. It is committed, so any leader brings this node there. */
+  get offeredIndex(): LogIndex {
+    return this.#offeredIndex;
+  }
+
   /** Counts applied entries towards the next snapshot. */
   applied(entries: readonly Entry[]): void {
     this.#maker.note(entries);
+    this.#held.applied(entries);
   }
 
   /** Makes a snapshot due, unless one covers `index` already. */
@@ -78,14 +87,15 @@ export class SnapshotWork {
     const meta = this.#maker.begin({ index, configuration, timing: timingChanged ? timing : null }, this.isRequested);
     if (meta === null) return;
     this.#begunIndex = index;
+    this.#held.snapshotBegan(index);
     const startedMs = clock.nowMs();
     this.#loop.run(async () => {
       const wait = this.#loop.wait();
       const snapshot = await this.#parts.applyLoop.withImage(wait, (image) =>
         this.#maker.write(meta, image, store, wait),
       );
-      if (snapshot === null) {
-        this.#requestedIndex = this.#begunIndex = 0;
+      if (isRaftError(snapshot)) {
+        this.#foundDiskFull(snapshot);
         return;
       }
       const tookMs = clock.nowMs() - startedMs;
@@ -95,9 +105,24 @@ export class SnapshotWork {
     });
   }
 
+  /** The snapshot is not retried before the next is due, because each attempt pauses applying. */
+  #foundDiskFull(cause: RaftError): void {
+    this.#requestedIndex = 0;
+    this.#begunIndex = 0;
+    this.releaseHeldEntries();
+    this.#loop.write(() => this.compact());
+    const message = `no snapshot was taken, so the log grows: ${cause.message}`;
+    this.#loop.options.onStorageFull?.(new RaftError('STORAGE_FULL', message, { cause }));
+  }
+
+  /** Lets the next compaction discard the entries that are held for peers. */
+  releaseHeldEntries(): void {
+    this.#held.releaseAll();
+  }
+
   /**
-   * Discards the entries that a local snapshot covers. Runs as a queued write, or earlier when another write waits for
-   * space. A newer snapshot may supersede it.
+   * Discards the entries that a local snapshot covers, except those held for peers. Runs as a queued write, or earlier when another
+   * write waits for space. A newer snapshot may supersede it.
    */
   async compact(): Promise<void> {
     const { options, core } = this.#loop;
@@ -106,10 +131,13 @@ export class SnapshotWork {
     if (uncompacted === null || this.#loop.isStopped) return;
     const { snapshot } = uncompacted;
     const { snapshotIndex, storeFirst, installing } = core.status();
-    if (installing || snapshotIndex >= snapshot.index) return;
-    const firstIndex = Math.max(storeFirst, uncompacted.firstIndex);
+    if (installing || snapshotIndex > snapshot.index) return;
+    this.#held.releaseBeyond(snapshot.sizeBytes + this.#parts.limits.snapshotBytes);
+    const firstIndex = Math.max(storeFirst, Math.min(uncompacted.firstIndex, this.#held.firstIndex));
     await retryWhenFull(() => options.store.compact(firstIndex, this.#loop.wait()), this.#loop.retrying());
     if (core.status().snapshotIndex > snapshot.index) return;
+    this.#held.compacted(firstIndex);
+    if (firstIndex < uncompacted.firstIndex) this.#uncompacted ??= uncompacted; // a full disk compacts the rest
     this.#loop.input({ type: 'snapshotReady', snapshot, firstIndex });
   }
 
@@ -137,6 +165,7 @@ export class SnapshotWork {
   send(offer: SnapshotOffer): void {
     const { to: peer, snapshot } = offer;
     if (!this.#transfers.begin(peer)) return;
+    this.#held.holdFor(peer);
     this.#loop.run(async () => {
       const outcome = await this.#transfers.send(offer, this.#loop.options, this.#loop.wait());
       this.#loop.trace({ type: 'snapshotTransfer', peer, index: snapshot.index, outcome });
@@ -153,12 +182,14 @@ export class SnapshotWork {
       const problem = `term ${offer.term} is over, the current one is ${core.term}`;
       throw new RaftError('RAFT_INVALID_INPUT', `snapshot rejected: ${problem}`);
     }
+    this.#offeredIndex = Math.max(this.#offeredIndex, offer.snapshot.index);
     const { store, onStorageFull = () => {} } = options;
     return await snapshotIntake(store.receiveSnapshot(offer.snapshot, this.#loop.wait()), onStorageFull);
   }
 
-  /** This node is no longer the leader, or stops: cancels the backoffs between transfers. */
+  /** This node is no longer the leader, or stops: cancels the backoffs between transfers, and holds no entries. */
   leadershipLost(): void {
     this.#transfers.reset();
+    this.releaseHeldEntries();
   }
 }

@@ -1,5 +1,6 @@
 /** From storage to a running node: load, bootstrap if asked, restore the state machine, start the loop. */
-import { configurationProblem, encodeConfiguration, memberOf } from '../configuration.ts';
+import { assertRestoreFinished, isNewlyRestored } from '../backup/restore-marks.ts';
+import { configurationProblem, decodeConfiguration, encodeConfiguration, memberOf } from '../configuration.ts';
 import { createRaftCore, type RaftCore } from '../core/raft-core.ts';
 import type { CoreTrace } from '../core/trace.ts';
 import type { Entry } from '../entry.ts';
@@ -36,7 +37,9 @@ export async function startDriverOver(create: typeof createRaftCore, options: Ra
       await source[Symbol.asyncDispose]();
     }
   }
-  const core = createCore(create, options, stored, await entriesAfterSnapshot(options.store, stored, wait));
+  const entries = await entriesAfterSnapshot(options.store, stored, wait);
+  if (isNewlyRestored(stored)) assertFitsRestore(options, stored, entries);
+  const core = createCore(create, options, stored, entries);
   options.signal?.throwIfAborted();
   const driver = new RaftDriver({ options, limits, core, stored, proposals, applyLoop, controller });
   await driver.start();
@@ -46,6 +49,7 @@ export async function startDriverOver(create: typeof createRaftCore, options: Ra
 /** Entry 1 of term 1 holds the initial members; it counts as committed because each of them writes the same. */
 async function loadOrBootstrap({ store, bootstrap, id }: RaftDriverOptions, wait: WaitOptions): Promise<StoredState> {
   const stored = await store.load(wait);
+  assertRestoreFinished(stored);
   const empty = stored.hardState.term === 0 && stored.lastIndex === 0 && stored.identity.clusterId === '';
   const begun = stored.identity.clusterId !== '' && stored.hardState.term === 0 && stored.lastIndex === 0;
   const interrupted = begun && stored.identity.clusterId === bootstrap?.clusterId;
@@ -75,6 +79,22 @@ function bootstrapProblem(
   if (own === undefined) return `configuration: it has no member with id ${id}; add this node, or let it join instead`;
   if (own.uuid === uuid) return undefined;
   return `configuration: it has node ${id} with uuid ${own.uuid}, and this storage has ${uuid}; create the storage with the uuid that the initial members expect`;
+}
+
+/** A restored node under another id, or in a program that does not call `enter`, would silently never lead. */
+function assertFitsRestore({ id, bootstrap }: RaftDriverOptions, stored: StoredState, entries: readonly Entry[]): void {
+  if (bootstrap !== undefined) {
+    const problem = 'this storage was restored from a backup; remove the option, and call enter() on every node';
+    throw new RaftError('RAFT_INVALID_OPTION', `bootstrap: ${problem}`);
+  }
+  const last = entries.at(-1);
+  const configuration = last === undefined ? stored.snapshot?.configuration : decodeConfiguration(last.data);
+  const voterId = configuration?.voters[0]?.id;
+  if (voterId === id) return;
+  throw new RaftError(
+    'RAFT_INVALID_OPTION',
+    `id ${id}: this storage was restored for node ${voterId}; start that node on it, or restore again with id ${id}`,
+  );
 }
 
 /** All entries after the snapshot, in bounded reads. */

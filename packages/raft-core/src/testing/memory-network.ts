@@ -57,11 +57,16 @@ export class MemoryNetwork {
     for (const other of this.#handlers.values()) other.peerUnreachable(id, 'closed');
   }
 
+  /** Internal to transports: the receiving end, when the link allows it. Identify needs no accepted hello. */
+  route(from: NodeId, to: NodeId): TransportHandler | undefined {
+    return this.#handlers.has(from) && !this.#cut.has(`${from}>${to}`) ? this.#handlers.get(to) : undefined;
+  }
+
   /** Internal to transports: the receiving end, when link and identities allow it. A rejected sender is notified. */
   connect(from: NodeId, to: NodeId): { readonly handler: TransportHandler; readonly hello: Hello } | undefined {
     const own = this.#handlers.get(from);
-    const handler = this.#handlers.get(to);
-    if (own === undefined || handler === undefined || this.#cut.has(`${from}>${to}`)) return undefined;
+    const handler = this.route(from, to);
+    if (own === undefined || handler === undefined) return undefined;
     const hello = own.hello();
     if (!this.#accepts(handler, hello) || !this.#accepts(own, handler.hello())) {
       own.peerUnreachable(to, 'one side rejected the hello of the other');
@@ -147,7 +152,9 @@ class MemoryTransport implements Transport {
 
   async identify(to: NodeId, { signal }: WaitOptions): Promise<IdentifyAnswer> {
     signal.throwIfAborted();
-    return this.#reach(to).handler.identify();
+    const handler = this.#network.route(this.#id, to);
+    if (handler === undefined) throw unreachable(to);
+    return handler.identify();
   }
 
   async join(to: NodeId, request: JoinRequest, { signal }: WaitOptions): Promise<JoinAnswer> {

@@ -36,6 +36,14 @@ it('a node with a full disk reports it, is resent the snapshot with backoff, and
   expect(joiner.driver.status().snapshotIndex).toBeGreaterThan(0);
 });
 
+it('needsSnapshot is true from an offer that the node cannot store until it has applied the snapshot', async () => {
+  const { leader, joiner, makeRoom } = await start([]);
+  expect([leader.driver.needsSnapshot, joiner.driver.needsSnapshot]).toEqual([false, true]);
+  makeRoom();
+  await world.run(50);
+  expect(joiner.driver.needsSnapshot).toBe(false);
+});
+
 it('a re-elected leader resends the snapshot without backoff', async () => {
   const { leader } = await start([]);
   const { id } = leader.driver.status();

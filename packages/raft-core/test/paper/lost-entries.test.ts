@@ -16,6 +16,8 @@ function restored(lastIndex: number): ScriptedCluster {
   return script;
 }
 
+const emptyAppend = { type: 'append', to: 1, term: 3, entries: [], commit: 0, round: 1, promiseMs: 150 } as const;
+
 const corrupt = (message: string): unknown =>
   expect.objectContaining({ code: 'STORAGE_CORRUPT', message: expect.stringContaining(message) });
 
@@ -80,6 +82,20 @@ describe('a node with committed entries, under a leader that was elected by a re
     const script = afterLoss();
     const reason = `entry 3 of term 2 is committed here, and the leader ${script.leader} has one of term 3 in its place`;
     expect(() => script.run(4)).toThrow(corrupt(reason));
+  });
+
+  it('stops also when only the previous entry of an append differs', () => {
+    const script = afterLoss();
+    const message = { ...emptyAppend, from: script.leader, prevIndex: 3, prevTerm: 3 };
+    expect(() => receive(script, message)).toThrow(corrupt('entry 3 of term 2 is committed here'));
+  });
+
+  it('stops at a compacted index only for a term above that of its snapshot', () => {
+    const script = afterLoss();
+    script.compact(1);
+    const message = { ...emptyAppend, from: script.leader, prevIndex: 3 };
+    expect(() => receive(script, { ...message, prevTerm: 2 })).not.toThrow();
+    expect(() => receive(script, { ...message, prevTerm: 3 })).toThrow(corrupt('entry 3 of term 2 or earlier'));
   });
 
   it('stops also when it is offered a snapshot', () => {

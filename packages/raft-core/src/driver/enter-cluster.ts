@@ -1,0 +1,121 @@
+/** `RaftDriver.enter`: asks the contacts, and executes the steps of `enter-rule.ts` until the node belongs to a cluster. */
+import { isRaftError, RaftError } from '../errors.ts';
+import { isNodeId, type NodeId } from '../ids.ts';
+import type { IdentifyAnswer } from '../ports/transport.ts';
+import { withAnySignal } from './cancellable.ts';
+import type { EffectsLoop } from './effects-loop.ts';
+import { type EnterFacts, type EnterStep, stepOfEmptyNode, stepOfRestoredNode } from './enter-rule.ts';
+import { sleep } from './persist-effects.ts';
+
+export interface EnterOptions {
+  /** The ids of all nodes that may be members. The list may include this node. */
+  readonly contacts: readonly NodeId[];
+  /**
+   * The voters of a new cluster; each of them passes the same ids. Any other node only joins. After the cluster has grown, list all its
+   * voters, because these nodes bootstrap again if all their disks are empty and no other member responds. @default []
+   */
+  readonly initialMembers?: readonly NodeId[];
+  /** Called with what the node waits for, whenever that changes. */
+  readonly onWaiting?: (reason: string) => void;
+  /** Cancels the wait. The node keeps running. */
+  readonly signal?: AbortSignal;
+}
+
+/** `resumed`: the node has a log. `bootstrapped`: it is an initial voter of a new cluster. `joined`: a leader has admitted it. */
+export type EnterOutcome = 'resumed' | 'bootstrapped' | 'joined';
+
+type StepResult = EnterOutcome | { readonly reason: string };
+
+const retryMs = 100;
+
+export async function enterCluster(loop: EffectsLoop, options: EnterOptions): Promise<EnterOutcome> {
+  assertIds('contacts', options.contacts);
+  assertIds('initialMembers', options.initialMembers ?? []);
+  return await withAnySignal([loop.wait().signal, options.signal], (signal) => runSteps(loop, options, signal));
+}
+
+async function runSteps(loop: EffectsLoop, options: EnterOptions, signal: AbortSignal): Promise<EnterOutcome> {
+  let reported: string | undefined;
+  while (loop.core.lastIndex === 0 || loop.cluster.awaitsEnter) {
+    const facts = await askContacts(loop, options, signal);
+    signal.throwIfAborted();
+    const step = loop.cluster.awaitsEnter ? stepOfRestoredNode(facts) : stepOfEmptyNode(facts);
+    const result = await execute(loop, step, signal);
+    loop.assertRunning();
+    if (typeof result === 'string') return result;
+    if (result.reason !== reported) options.onWaiting?.(result.reason);
+    reported = result.reason;
+    await sleep(retryMs, { clock: loop.options.clock, signal });
+  }
+  return 'resumed';
+}
+
+async function askContacts(loop: EffectsLoop, options: EnterOptions, signal: AbortSignal): Promise<EnterFacts> {
+  const { contacts, initialMembers = [] } = options;
+  const others = [...new Set([...contacts, ...initialMembers])].filter((id) => id !== loop.core.id);
+  const results = await Promise.all(others.map((id) => identify(loop, id, signal)));
+  return {
+    own: { ...loop.cluster.identity, id: loop.core.id },
+    initialMembers,
+    responses: results.filter((result) => result !== undefined),
+    unreachable: others.filter((_, position) => results[position] === undefined),
+  };
+}
+
+/** Undefined if the node does not respond, or if another node responds at its address. */
+async function identify(loop: EffectsLoop, id: NodeId, signal: AbortSignal): Promise<IdentifyAnswer | undefined> {
+  try {
+    const response = await loop.options.transport.identify(id, { signal });
+    return response.hello.id === id ? response : undefined;
+  } catch (error) {
+    if (!isPeerFailure(error)) throw error;
+    return undefined;
+  }
+}
+
+async function execute(loop: EffectsLoop, step: EnterStep, signal: AbortSignal): Promise<StepResult> {
+  switch (step.type) {
+    case 'bootstrap':
+      await loop.cluster.save(step.cluster, signal);
+      loop.input({ type: 'bootstrap', configuration: step.configuration });
+      return 'bootstrapped';
+    case 'join':
+      return await join(loop, step, signal);
+    case 'lead':
+      loop.cluster.awaitsEnter = false;
+      return 'resumed';
+    case 'wait':
+      return step;
+    case 'reject':
+      throw new RaftError('RAFT_WRONG_CLUSTER', step.reason);
+  }
+}
+
+async function join(
+  loop: EffectsLoop,
+  { leaderId, cluster, isInitialVoter }: Extract<EnterStep, { type: 'join' }>,
+  signal: AbortSignal,
+): Promise<StepResult> {
+  loop.peers.add(leaderId);
+  try {
+    const response = await loop.cluster.join(leaderId, signal, cluster);
+    if (response.type === 'joined') return isInitialVoter ? 'bootstrapped' : 'joined';
+    if (response.type === 'refused') return { reason: `the leader ${leaderId} rejects the join: ${response.reason}` };
+    return { reason: `node ${leaderId} is no longer the leader` };
+  } catch (error) {
+    if (!isPeerFailure(error)) throw error;
+    return { reason: `cannot ask the leader ${leaderId} to join: ${error.message}` };
+  }
+}
+
+function isPeerFailure(error: unknown): error is RaftError {
+  return isRaftError(error) && error.code !== 'RAFT_STOPPED';
+}
+
+function assertIds(option: string, ids: readonly NodeId[]): void {
+  if (Array.isArray(ids) && ids.every(isNodeId) && new Set(ids).size === ids.length) return;
+  throw new RaftError(
+    'RAFT_INVALID_OPTION',
+    `${option} ${JSON.stringify(ids)} is not a list of node ids; use distinct integers of at least 1`,
+  );
+}

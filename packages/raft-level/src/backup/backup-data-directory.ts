@@ -1,0 +1,131 @@
+/** Backs up the data directory of a stopped node. LevelDB writes when it opens, so the log is read from a temporary copy. */
+import { chmod, copyFile, mkdir, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve, sep } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { type BackupSource, createBackup, isRaftError, type LogIndex, RaftError, type Term } from '@k8sop/raft-core';
+import { corruptionMarkerName, readCorruptionMarker } from '../corruption-marker.ts';
+import { DiskSpace, freeBytesOf, lastReserveBytes } from '../disk-space.ts';
+import { assertReadable } from '../format-version.ts';
+import { LogDatabase } from '../log-database.ts';
+import { type RecoveredState, recoverState, type StateParts } from '../recover-state.ts';
+import { SnapshotFiles } from '../snapshot-files.ts';
+import { fileError } from '../storage-error.ts';
+import { readWatermark, watermarkName } from '../watermark-file.ts';
+import { inUseError, lockDirectory } from './directory-lock.ts';
+import { writeBackupFile } from './write-backup-file.ts';
+
+export interface BackupDirectoryOptions {
+  /** The data directory of a stopped node. It may be full or read-only. */
+  readonly directory: string;
+  /** A new file outside that directory. */
+  readonly file: string;
+  readonly signal?: AbortSignal;
+}
+
+/** Among the survivors of one cluster, restore the backup with the highest `lastTerm`, and then the highest `lastIndex`. */
+export interface BackupReport {
+  readonly clusterId: string;
+  readonly lastTerm: Term;
+  readonly lastIndex: LogIndex;
+  /** Reasons to doubt that the backup has all acknowledged writes. Show them to the user. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Writes the snapshot and the whole log after it to a file, and never changes the directory. A failure leaves no file.
+ * @throws `STORAGE_FAILED` while a node runs on the directory; `RAFT_INVALID_INPUT`, other `STORAGE_*`, the signal's reason.
+ */
+export async function backupDataDirectory(options: BackupDirectoryOptions): Promise<BackupReport> {
+  const directory = resolve(options.directory);
+  const file = resolve(options.file);
+  if (file.startsWith(directory + sep)) {
+    throw new RaftError('RAFT_INVALID_INPUT', `${file} is inside the data directory; write the backup elsewhere`);
+  }
+  try {
+    assertReadable(directory, await readFile(join(directory, 'FORMAT'), 'utf8'));
+    const copy = await createScratch(directory, file);
+    try {
+      await using _lock = await lockDirectory(directory, join(copy, 'lock'));
+      await copyState(directory, copy);
+      return await backupCopy(copy, { ...options, directory, file });
+    } finally {
+      await rm(copy, { recursive: true, force: true });
+    }
+  } catch (error) {
+    throw fileError(`cannot back up the data directory ${directory}`, error);
+  }
+}
+
+/** The temporary directory may be on the same full or read-only disk as the data. The copy then goes beside the backup. */
+async function createScratch(directory: string, file: string): Promise<string> {
+  const prefix = 'k8sop-backup-';
+  try {
+    const neededBytes = 2 * (await sizeOfFolder(join(directory, 'log'))) + lastReserveBytes; // LevelDB may rewrite its files
+    if (freeBytesOf(tmpdir()) >= neededBytes) return await mkdtemp(join(tmpdir(), prefix));
+  } catch {
+    // If the log is unreadable, copying it reports that.
+  }
+  return await mkdtemp(join(dirname(file), prefix));
+}
+
+async function sizeOfFolder(folder: string): Promise<number> {
+  let sizeBytes = 0;
+  for (const name of await readdir(folder)) sizeBytes += (await stat(join(folder, name))).size;
+  return sizeBytes;
+}
+
+async function copyState(directory: string, copy: string): Promise<void> {
+  await copyFolder({ from: join(directory, 'meta'), to: join(copy, 'meta'), except: corruptionMarkerName });
+  await copyFolder({ from: join(directory, 'log'), to: join(copy, 'log'), except: 'LOCK' }); // reading it would release the lock
+  // A read-only mount does not show the lock of a node in another container, but it shows that node's writes.
+  const before = await readWatermark(join(copy, 'meta', watermarkName));
+  const after = await readWatermark(join(directory, 'meta', watermarkName));
+  if (!isDeepStrictEqual(before, after)) throw inUseError(directory);
+}
+
+async function copyFolder({ from, to, except }: Record<'from' | 'to' | 'except', string>): Promise<void> {
+  await mkdir(to);
+  for (const found of await readdir(from, { withFileTypes: true })) {
+    if (found.name === except || found.isDirectory()) continue;
+    await copyFile(join(from, found.name), join(to, found.name));
+    await chmod(join(to, found.name), 0o600);
+  }
+}
+
+async function backupCopy(copy: string, options: BackupDirectoryOptions): Promise<BackupReport> {
+  const { directory, file } = options;
+  const marker = await readCorruptionMarker(directory);
+  const warnings = marker === undefined ? [] : [markerWarning(directory, marker)];
+  const snapshots = new SnapshotFiles(join(directory, 'snapshots'), new DiskSpace(directory));
+  let database: LogDatabase | undefined;
+  try {
+    database = await LogDatabase.open(copy);
+    const parts = { directory: copy, database, snapshots, newUuid: () => 'none' };
+    const state = await recoverState(parts);
+    await writeBackupFile(file, createBackup(sourceOf(parts, state), options));
+    const { lastTerm, lastIndex } = state.log;
+    return { clusterId: state.found.meta.identity.clusterId, lastTerm, lastIndex, warnings };
+  } catch (error) {
+    if (!isRaftError(error, 'STORAGE_CORRUPT')) throw error;
+    throw new RaftError(error.code, error.message.replaceAll(copy, directory), { cause: error });
+  } finally {
+    await database?.close();
+  }
+}
+
+function sourceOf({ database, snapshots }: StateParts, { found, log }: RecoveredState): BackupSource {
+  return {
+    load: async () => ({ ...found.meta, lastIndex: log.lastIndex, commit: 0 }),
+    openSnapshot: (snapshot) => snapshots.open(snapshot),
+    read: async (range, { signal }) => {
+      signal.throwIfAborted();
+      const { entries } = await database.read(range);
+      return entries;
+    },
+  };
+}
+
+function markerWarning(directory: string, marker: string): string {
+  return `${directory} is marked as corrupt (${marker}). Its files are intact, but its log disagreed with a leader's; check the restored data`;
+}
