@@ -5,10 +5,12 @@
  *     GET /kv/KEY            404 when there is none
  *     POST /kv/KEY/cas       {"expected": "…" or null, "value": "…" or null} → {"changed": true}
  *     GET /status
+ *     GET /backup            a backup with every acknowledged write
  *     POST /members/ID       a learner that has caught up becomes a voter
  *     DELETE /members/ID
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { pipeline } from 'node:stream';
 import { type ChangeStep, isRaftError, memberOf, type NodeId, type RaftDriver } from '@k8sop/raft-core';
 import { decode, encode, type KvCommand, type KvStore } from './kv-store.ts';
 import type { NodeAddress } from './options.ts';
@@ -25,6 +27,8 @@ export interface HttpApiOptions {
 interface ApiResponse {
   readonly status: number;
   readonly body?: unknown;
+  /** Sent instead of `body`. */
+  readonly stream?: AsyncIterable<Uint8Array>;
   readonly headers?: Record<string, string>;
 }
 
@@ -45,6 +49,8 @@ async function handle(options: HttpApiOptions, request: IncomingMessage): Promis
   switch (route) {
     case 'GET status':
       return { status: 200, body: statusOf(options) };
+    case 'GET backup':
+      return { status: 200, stream: await options.driver.backup() };
     case 'GET kv': {
       await options.driver.readIndex({ signal: AbortSignal.timeout(requestTimeoutMs) });
       const value = options.store.get(name);
@@ -126,7 +132,12 @@ async function read(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-function write(response: ServerResponse, { status, body, headers = {} }: ApiResponse): void {
+function write(response: ServerResponse, { status, body, stream, headers = {} }: ApiResponse): void {
+  if (stream !== undefined) {
+    response.writeHead(status, { 'content-type': 'application/octet-stream' });
+    pipeline(stream, response, () => {}); // an error closes the connection, so the client's download fails
+    return;
+  }
   const text = body === undefined ? '' : typeof body === 'string' ? `${body}\n` : `${JSON.stringify(body)}\n`;
   response.writeHead(status, {
     'content-type': typeof body === 'string' ? 'text/plain' : 'application/json',

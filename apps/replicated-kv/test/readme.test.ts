@@ -36,7 +36,7 @@ describe('the tutorial', () => {
     shell.stdin.end(`trap 'kill $(jobs -p) 2>/dev/null || true' EXIT\n${withPorts}\nwait\n`);
     await once(shell, 'close');
     await rm(directory, { recursive: true });
-    const answers = printed.split('\n').filter((line) => /^(?!node )./.test(line));
+    const answers = printed.split('\n').filter((line) => /^(?!node |backup of )./.test(line));
     expect({ answers, problems: problems.includes('failed') }).toEqual({ answers: expected, problems: false });
   });
 });
