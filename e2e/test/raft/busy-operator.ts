@@ -3,6 +3,7 @@
  * `hang`, its main thread is blocked before each write, for ten seconds or a minute. With `REPLICATE`, each reconcile
  * also writes to the replicated state. With `SECRET_DIR`, the peers use mutual TLS, and an election timeout that a busy
  * machine does not reach. With `HUNG_DISK_FIFO`, no file operation finishes from SIGUSR2 until that FIFO has a writer.
+ * For the image `burst`, it only writes enough entries to compact the log.
  */
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,6 +21,7 @@ const nothing = new Int32Array(new SharedArrayBuffer(4));
 let count = 0;
 
 async function reconcile(ctx: Context<typeof WebApp>): Promise<Action> {
+  if (ctx.resource.spec.image === 'burst') return await writeBurst(ctx);
   count += 1;
   const forMs = blockMs.get(ctx.resource.spec.image);
   if (forMs !== undefined) {
@@ -31,6 +33,14 @@ async function reconcile(ctx: Context<typeof WebApp>): Promise<Action> {
   }
   await ctx.apply(new ConfigMap(ctx.name).data('count', `${count} of ${process.pid}`));
   return Action.requeue('100ms', { exact: true });
+}
+
+async function writeBurst({ replicated, signal, log }: Context<typeof WebApp>): Promise<Action> {
+  for (let round = 0; round < 110; round++) {
+    await Promise.all(Array.from({ length: 100 }, () => replicated.put('burst', Uint8Array.of(round), { signal })));
+  }
+  log.info('the burst is written');
+  return Action.requeue('1h');
 }
 
 function secured(raft: RaftConfig, secret: string): RaftConfig {

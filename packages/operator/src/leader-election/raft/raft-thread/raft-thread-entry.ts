@@ -240,7 +240,7 @@ function viewOf(status: RaftStatus): NodeView {
   const promotionDue = member === 'learner' && configuration.voters.length < voterTarget(members, settings.maxVoters);
   const displaced = role === 'leader' && node.displaced;
   const voters = Math.min(configuration.voters.length, configuration.outgoing.length || Number.POSITIVE_INFINITY);
-  const caughtUp = commit > 0 && commit - applied < 64;
+  const caughtUp = commit > 0 && commit - applied < 64 && !node.driver.needsSnapshot;
   const hasStuckWrite = (status.pendingWriteMs ?? 0) >= stuckWriteMs;
   return { role, term, leaderId, caughtUp, member, voters, promotionDue, displaced, hasStuckWrite };
 }
