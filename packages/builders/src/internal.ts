@@ -1,3 +1,4 @@
 /** Entry `@k8sop/builders/internal`: names for k8sop's own packages. They can change in any version. */
 export { isObject } from './is-object.ts';
+export { conversionAdvice, modelRenamesKeys, renamedKeysIn } from './kinds/renamed-keys.ts';
 export { groupOf, resourceName } from './syntax/api-group.ts';

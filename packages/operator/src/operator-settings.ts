@@ -53,8 +53,8 @@ export interface ManagerSettings extends ProcessSettings {
 export interface RunOptions {
   /** Stops the operator like SIGTERM. */
   readonly signal?: AbortSignal;
-  /** Path of a kubeconfig; wins over `KUBECONFIG` and the pod's service account. */
-  readonly kubeconfig?: string;
+  /** Path of a kubeconfig, or a `KubeConfig` of `@kubernetes/client-node`; wins over `KUBECONFIG` and the pod's service account. */
+  readonly kubeconfig?: string | { exportConfig(): string };
 }
 
 /** An RBAC verb, for `.uses()`. */

@@ -66,6 +66,7 @@ export { noMetrics } from './metrics.ts';
 export type { ClusterAuth } from './client/cluster-auth.ts';
 export type { ProxyVariables } from './client/environment-proxy.ts';
 export { type ClusterEnvironment, openClusterAuth } from './client/open-cluster-auth.ts';
+export type { KubeConfigLike } from './client/kubeconfig-source.ts';
 export { HttpKubeClient, type HttpKubeClientOptions } from './client/http-kube-client.ts';
 export type { KubeClient } from './client/kube-client.ts';
 export { isOvertaken } from './client/status-error.ts';

@@ -1,14 +1,15 @@
 /** Credentials: kubeconfig files as users have them, and a pod's projected volume. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect, promisify } from 'node:util';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { KubeConfig } from '@kubernetes/client-node';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { KubeconfigAuth } from '../src/client/kubeconfig-auth.ts';
 import type { ClusterAuth } from '../src/client/cluster-auth.ts';
 import type { WatchEvent } from '../src/client/kube-client.ts';
@@ -251,7 +252,8 @@ describe('kubeconfig', () => {
         return 100;
       },
     };
-    server.inject({ resource: 'configmaps', verb: 'create' }, { delayMs: 60_000, times: 1 });
+    const delay = server.inject({ resource: 'configmaps', verb: 'create' }, { delayMs: 60_000, times: 1 });
+    onTestFinished(() => delay.remove()); // the reset can overtake the create
     const create = client.create(configMapKind, configMap('a'), { signal, fence });
     await looked.promise;
     lease.abort();
@@ -521,5 +523,61 @@ describe('openClusterAuth', () => {
     `;
     const { stdout } = await run(process.execPath, ['--input-type=module', '--eval', script]);
     expect(JSON.parse(stdout)).toEqual([]);
+  });
+});
+
+describe('a KubeConfig of client-node', () => {
+  it('from loadFromCluster() works, and rereads a rotated token', async () => {
+    const account = join(directory, 'var/run/secrets/kubernetes.io/serviceaccount');
+    await mkdir(account, { recursive: true });
+    await writeFile(join(account, 'ca.crt'), server.ca);
+    await writeFile(join(account, 'token'), 'expired');
+    vi.stubEnv('KUBERNETES_SERVICE_HOST', new URL(server.url).hostname);
+    vi.stubEnv('KUBERNETES_SERVICE_PORT', new URL(server.url).port);
+    const config = new KubeConfig();
+    config.loadFromCluster(directory);
+    const auth = await openClusterAuth({ kubeconfig: config });
+    await expect(listWith(auth)).rejects.toMatchObject({ code: 401 });
+    await writeFile(join(account, 'token'), validToken);
+    await expect(listWith(auth)).resolves.toBeTypeOf('number');
+  });
+
+  it('supplies new credentials, but keeps its context after setCurrentContext()', async () => {
+    const config = new KubeConfig();
+    config.loadFromString(kubeconfig({}));
+    const auth = await openClusterAuth({ kubeconfig: config });
+    const first = await auth.credentials({ signal });
+    config.loadFromString(kubeconfig({ user: { token: 'second-token' } }));
+    config.addCluster({ name: 'other', server: `${server.url}/other`, skipTLSVerify: false });
+    config.addContext({ name: 'other', cluster: 'other', user: 'u' });
+    config.setCurrentContext('other');
+    await auth.refresh(first, { signal });
+    expect(await auth.credentials({ signal })).toMatchObject({
+      server: server.url,
+      headers: { authorization: 'Bearer second-token' },
+    });
+  });
+});
+
+describe("a kubeconfig's content in place of its path", () => {
+  it.each<[string, () => unknown]>([
+    ['JSON', () => kubeconfig({})],
+    ['YAML', () => server.kubeconfig()],
+    ['YAML in one line', () => server.kubeconfig().replaceAll(/\s+/g, ' ')],
+    ['base64', () => Buffer.from(server.kubeconfig()).toString('base64')],
+    ['a Buffer', () => Buffer.from(server.kubeconfig())],
+    ['a parsed object', () => JSON.parse(kubeconfig({}))],
+  ])('is rejected and not quoted as %s', async (_form, content) => {
+    const opening = openClusterAuth({ kubeconfig: content() as string });
+    await expect(opening).rejects.toMatchObject({
+      code: 'KUBECONFIG_INVALID',
+      message: expect.stringMatching(/^[^"]*path[^"]*$/),
+    });
+    await expect(opening).rejects.not.toHaveProperty('cause');
+  });
+
+  it('is not confused with an existing file of such a name', async () => {
+    await writeFile(file, kubeconfig({}));
+    expect((await openClusterAuth({ kubeconfig: `${file}: absent` })).clusterName).toBe('c');
   });
 });

@@ -43,6 +43,8 @@ function readArguments(): Arguments {
   const { kubeconfig, rbac, workloads, service, help } = values;
   const port = values.port ?? '0';
   if (!/^\d+$/.test(port)) throw new Error(`--port ${port} is not a number`);
+  if (/\n|":/.test(kubeconfig ?? ''))
+    throw new Error("--kubeconfig needs the path to write to, not a kubeconfig's content");
   const services = service.map((text): [string, string] => {
     const equals = text.indexOf('=');
     if (equals === -1) throw new Error(`--service ${text} needs a URL after =`);

@@ -84,9 +84,9 @@ export function messageOf(error: unknown): string {
 
 /** Returns the only element of `files`. @throws UsageError if there is none, or more than one */
 export function onlyOne(files: readonly string[], what: string): string {
-  const [file, ...more] = files;
+  const [file, second] = files; // further arguments may be the words of an unquoted secret
   if (file === undefined) throw new UsageError(`name ${what}`);
-  if (more.length > 0) throw new UsageError(`${more.join(' ')}: one is enough; name ${what}`);
+  if (second !== undefined) throw new UsageError(`${second}: one is enough; name ${what}`);
   return file;
 }
 

@@ -23,8 +23,8 @@ import { rewriteAll, setCheckpoint } from './rewrite-all.ts';
 import { unconvertedFields } from './unconverted-fields.ts';
 
 export interface MigrateOptions {
-  /** Path of a kubeconfig. @default `KUBECONFIG`, else `~/.kube/config` */
-  readonly kubeconfig?: string | undefined;
+  /** Path of a kubeconfig, or a `KubeConfig` of `@kubernetes/client-node`. @default `KUBECONFIG`, else `~/.kube/config` */
+  readonly kubeconfig?: string | { exportConfig(): string } | undefined;
   /** The cluster, in place of `kubeconfig`. */
   readonly auth?: ClusterAuth;
   /** Receives one line of progress per page of objects. */

@@ -3,7 +3,7 @@
  * and retries, `watch-opener.ts` opens watches, and `connection-pool.ts` owns the sockets.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { groupOf } from '@k8sop/builders/internal';
+import { groupOf, modelRenamesKeys, renamedKeysIn } from '@k8sop/builders/internal';
 import { type Clock, systemClock } from '../clock.ts';
 import { type Logger, silentLogger } from '../logger.ts';
 import { type Metrics, noMetrics } from '../metrics.ts';
@@ -15,6 +15,7 @@ import { complete, deleteResultOf, objectOf, parseBody } from './response-body.t
 import type { ApiCall } from './api-call.ts';
 import { collectionPath, objectPath, queryText, versionPath } from './api-paths.ts';
 import { clientMetrics } from './client-metrics.ts';
+import { withConversionAdvice, withStrictValidation } from './client-node-models.ts';
 import type { ClusterAuth } from './cluster-auth.ts';
 import { ConnectionPool } from './connection-pool.ts';
 import type {
@@ -356,8 +357,13 @@ export class HttpKubeClient implements KubeClient {
 
   async #write<T extends KubeObject>(kind: ResourceKind<T>, call: ApiCall): Promise<WriteResult<T>> {
     assertNotRounded(call.body ?? '');
-    const response = await this.#sender.send(call);
-    return { object: objectOf(kind, response), created: response.status === 201 };
+    const renamedKeys = modelRenamesKeys(kind) ? renamedKeysIn(call.body ?? '') : [];
+    try {
+      const response = await this.#sender.send(renamedKeys.length === 0 ? call : withStrictValidation(call));
+      return { object: objectOf(kind, response), created: response.status === 201 };
+    } catch (error) {
+      throw withConversionAdvice(error, renamedKeys);
+    }
   }
 }
 

@@ -65,7 +65,9 @@ export class KubeconfigAuth implements ClusterAuth {
    */
   static async open(options: KubeconfigAuthOptions): Promise<KubeconfigAuth> {
     const clock = options.clock ?? systemClock;
-    return new KubeconfigAuth(options, clock, await readFileConfig(options, clock));
+    // Programs call `setCurrentContext()` to reach a second cluster, which must not move the operator there.
+    const chosen = options.object === undefined ? options : { ...options, context: (await readContext(options)).name };
+    return new KubeconfigAuth(chosen, clock, await readFileConfig(chosen, clock));
   }
 
   get clusterName(): string {
@@ -159,7 +161,7 @@ async function readFileConfig(options: KubeconfigAuthOptions, clock: Clock): Pro
   const ca = await readPem(cluster, 'certificate-authority');
   const cert = user && (await readPem(user, 'client-certificate'));
   const key = user && (await readPem(user, 'client-key'));
-  const token = user && (await readToken(user));
+  const token = user && (await readToken(tokenFieldsOf(user)));
   const problem = credentialProblem({ server, ca, cert, key, token });
   if (problem !== undefined) throw kubeconfigInvalid([(user ?? cluster).file], problem);
 
@@ -200,6 +202,14 @@ async function readPem(fields: KubeconfigFields, name: string): Promise<FieldVal
     return { field: fields.pathOf(`${name}-data`), value: Buffer.from(data, 'base64').toString('utf8') };
   }
   return fields.text(name) === '' ? undefined : { field: fields.pathOf(name), value: await readNamed(fields, name) };
+}
+
+/** `loadFromCluster()` of client-node names the pod's token in the `config` of an auth-provider `tokenFile`. */
+function tokenFieldsOf(user: KubeconfigFields): KubeconfigFields {
+  const provider = user.section('auth-provider');
+  const hasOwnToken = user.text('token') !== '' || user.text('tokenFile') !== '';
+  if (hasOwnToken || provider?.raw('name') !== 'tokenFile') return user;
+  return provider.section('config') ?? user;
 }
 
 /** The token file takes precedence. The inline token is the fallback while the file is empty or unreadable. */

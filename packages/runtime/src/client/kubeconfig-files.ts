@@ -3,18 +3,15 @@ import { readFile } from 'node:fs/promises';
 import { decodeYamlText } from '@k8sop/builders/file-text';
 import type { Document } from 'yaml';
 import { KubeconfigFields, kubeconfigInvalid } from './kubeconfig-fields.ts';
+import type { KubeconfigSource } from './kubeconfig-source.ts';
 
-export interface KubeconfigChoice {
-  /**
-   * The first file that names a cluster, user, context or the current context wins; missing files are skipped unless none
-   * exists.
-   */
-  readonly files: readonly string[];
+export interface KubeconfigChoice extends KubeconfigSource {
   /** Context to use instead of the file's `current-context`. */
   readonly context?: string;
 }
 
 export interface ChosenContext {
+  readonly name: string;
   readonly clusterName: string;
   readonly cluster: KubeconfigFields;
   /** Undefined for a context without user. */
@@ -22,10 +19,10 @@ export interface ChosenContext {
 }
 
 /** @throws RuntimeError `KUBECONFIG_INVALID` naming file, field and fix. */
-export async function readContext({ files, context }: KubeconfigChoice): Promise<ChosenContext> {
+export async function readContext({ files, object, context }: KubeconfigChoice): Promise<ChosenContext> {
   const configs: KubeconfigFields[] = [];
   for (const file of files) {
-    const bytes = await readIfPresent(file);
+    const bytes = object === undefined ? await readIfPresent(file) : Buffer.from(object.exportConfig());
     if (bytes !== undefined) configs.push(await parseConfig(file, bytes));
   }
   if (configs.length === 0) {
@@ -48,6 +45,7 @@ export async function readContext({ files, context }: KubeconfigChoice): Promise
   const chosen = find(context === undefined ? 'current-context' : 'the requested context', 'contexts', name);
   const user = chosen.text('user');
   return {
+    name,
     clusterName: chosen.text('cluster'),
     cluster: find(`${chosen.path}.cluster`, 'clusters', chosen.text('cluster')),
     user: user === '' ? undefined : find(`${chosen.path}.user`, 'users', user),

@@ -2,18 +2,19 @@
  * Chooses where credentials come from: an explicit kubeconfig, else the pod's service account, else
  * `~/.kube/config`.
  */
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import type { Clock } from '../clock.ts';
 import { RuntimeError } from '../errors.ts';
 import type { Logger } from '../logger.ts';
 import type { ClusterAuth } from './cluster-auth.ts';
 import type { ProxyVariables } from './environment-proxy.ts';
 import { InClusterAuth } from './in-cluster-auth.ts';
+import { type KubeConfigLike, kubeconfigSource } from './kubeconfig-source.ts';
 
 /** The environment, as read by the caller; only credential plugins inherit that of the process. */
 export interface ClusterEnvironment {
-  /** `KUBECONFIG`: one or more files, separated as in PATH. Wins over the service account. */
-  readonly kubeconfig?: string | undefined;
+  /** `KUBECONFIG`: one or more files, separated as in PATH; or a `KubeConfig`. Wins over the service account. */
+  readonly kubeconfig?: string | KubeConfigLike | undefined;
   /** Home directory, for `.kube/config`. */
   readonly home?: string | undefined;
   /** `KUBERNETES_SERVICE_HOST`. */
@@ -32,7 +33,8 @@ export interface ClusterEnvironment {
 /** @throws RuntimeError `KUBECONFIG_INVALID` naming file, field and fix. */
 export async function openClusterAuth(environment: ClusterEnvironment): Promise<ClusterAuth> {
   const { kubeconfig = '', home = '', serviceHost = '', context, clock, logger, proxies } = environment;
-  const files = kubeconfig.split(delimiter).filter((file) => file !== '');
+  const source = kubeconfigSource(kubeconfig);
+  const { files } = source;
   const timing = clock === undefined ? {} : { clock };
   if (files.length === 0 && serviceHost !== '') {
     return new InClusterAuth({ host: serviceHost, port: environment.servicePort ?? '443', ...timing });
@@ -45,7 +47,7 @@ export async function openClusterAuth(environment: ClusterEnvironment): Promise<
   }
   const { KubeconfigAuth } = await import('./kubeconfig-auth.ts'); // not needed in a pod
   return KubeconfigAuth.open({
-    files: files.length === 0 ? [join(home, '.kube', 'config')] : files,
+    ...(files.length === 0 ? { files: [join(home, '.kube', 'config')] } : source),
     ...(context === undefined ? {} : { context }),
     ...(proxies === undefined ? {} : { proxies }),
     ...(logger === undefined ? {} : { logger }),

@@ -1,4 +1,5 @@
 /** Decides the requests of `.mutate()` and `.validate(kind, …)`. The API server sends objects in the version of the rule's kind. */
+import { conversionAdvice, modelRenamesKeys, renamedKeysIn } from '@k8sop/builders/internal';
 import type { KubeObject } from '@k8sop/runtime';
 import { conversionFailureOf } from '../conversion-annotations.ts';
 import type { VersionedObject } from '../conversion/converter.ts';
@@ -77,7 +78,19 @@ export async function decideAll<Rule extends AdmissionRule>(
     verdicts.push(verdict);
     object = next;
   }
-  const warnings = verdicts.flatMap((verdict) => verdict.warnings ?? []);
+  const warnings = [
+    ...verdicts.flatMap((verdict) => verdict.warnings ?? []),
+    ...renamedKeyWarnings(review.object, object),
+  ];
   const verdict = verdicts.find((one) => !one.allowed) ?? patched(jsonPatch(review.object, object));
   return warnings.length === 0 ? verdict : { ...verdict, warnings };
+}
+
+/** At most one. The API server drops the unknown fields of a mutator's patch, whatever `fieldValidation` the request has. */
+function renamedKeyWarnings(original: KubeObject, mutated: KubeObject): readonly string[] {
+  if (mutated === original || !modelRenamesKeys(original)) return [];
+  const present = renamedKeysIn(JSON.stringify(original));
+  const added = renamedKeysIn(JSON.stringify(mutated)).find((key) => !present.includes(key));
+  if (added === undefined) return [];
+  return [`.mutate(${original.kind}) added a key that Kubernetes drops as a field: ${conversionAdvice(added)}`];
 }

@@ -1,0 +1,20 @@
+/** A write fails, instead of losing a field, if its body has a key that a model of `@kubernetes/client-node` has renamed. */
+import { conversionAdvice } from '@k8sop/builders/internal';
+import type { ApiCall } from './api-call.ts';
+import { isStatusError, StatusError } from './status-error.ts';
+
+const strict = 'fieldValidation=Strict';
+
+/** `call` must have a query, as each mutation does. */
+export function withStrictValidation(call: ApiCall): ApiCall {
+  return call.path.includes(strict) ? call : { ...call, path: `${call.path}&${strict}` };
+}
+
+/** Adds the way out if the API server has rejected one of `keys` as unknown. */
+export function withConversionAdvice(error: unknown, keys: readonly string[]): unknown {
+  if (!isStatusError(error)) return error;
+  const { message, code, reason, details } = error;
+  const rejected = keys.find((key) => message.includes(`.${key}"`) || message.includes(`.${key}: field not declared`));
+  if (rejected === undefined) return error;
+  return new StatusError(`${message}; ${conversionAdvice(rejected)}`, { code, reason, details });
+}
