@@ -168,6 +168,19 @@ it.each(['.env', '.env.local', 'prod.kubeconfig'])(
   },
 );
 
+it("builds without the key files of src, which the template's .dockerignore names, and keeps similar names", async () => {
+  await install('docker');
+  const keys = ['src/credentials.json', 'src/id_rsa', 'src/tls/client.p12'];
+  const files = [...keys, 'src/credentials/schema.json', 'src/id_rsa.pub'];
+  await write({
+    '.dockerignore': await readFile(template, 'utf8'),
+    ...Object.fromEntries(files.map((file) => [file, ''])),
+  });
+  const warnings: string[] = [];
+  await build({ onWarning: (text) => warnings.push(text) });
+  expect(warnings).toEqual([expect.stringContaining(`keeps ${keys.join(', ')} out of the image`)]);
+});
+
 it("warns of the files of src that the template's .dockerignore keeps out, until a line lets them in", async () => {
   await install('docker');
   const ignore = await readFile(template, 'utf8');
