@@ -41,6 +41,7 @@ const operator = [
   '@k8sop/runtime',
   ...raft,
 ];
+const operatorTools = ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/runtime'];
 /** Types, API definitions and parsers, but no builder: the server's validation is an independent check on theirs. */
 const buildersForServer = ['internal', 'k8s', 'kubectl-yaml', 'quantity', 'schema', 'syntax'];
 const apiserver = [
@@ -80,7 +81,7 @@ const boundaries: Boundary[] = [
     operator,
     ['main-thread', ...after('leader-election', operatorLayers)],
   ],
-  ['packages/operator/src/{plan,testing}/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/runtime']],
+  ...layered('packages/operator/src', ['plan', 'testing'], operatorTools),
   ['packages/cli/src/**', ['node:*', '@k8sop/apiserver', '@k8sop/builders', '@k8sop/operator', '@k8sop/runtime']],
   ['apps/*/src/**', ['node:*', '@k8sop/builders', '@k8sop/operator']],
   ['apps/webapp-operator/src/**', ['k8sop']], // as its users write it

@@ -6,7 +6,7 @@ export default defineConfig(
     folder: import.meta.dirname,
     entry: {
       index: 'src/index.ts',
-      plan: 'src/plan/index.ts',
+      plan: 'src/internal.ts',
       testing: 'src/testing/index.ts',
       'raft-thread-entry': 'src/leader-election/raft/raft-thread/raft-thread-entry.ts',
       migrate: 'src/migrate/index.ts',
