@@ -129,12 +129,6 @@ importers:
       typescript:
         specifier: npm:@typescript/typescript6@6.0.2
         version: '@typescript/typescript6@6.0.2'
-      typescript-5.4:
-        specifier: npm:typescript@5.4.5
-        version: typescript@5.4.5
-      typescript-5.9:
-        specifier: npm:typescript@5.9.3
-        version: typescript@5.9.3
       typescript-7:
         specifier: npm:typescript@7.0.2
         version: typescript@7.0.2
@@ -381,6 +375,15 @@ importers:
       typebox:
         specifier: 'catalog:'
         version: 1.4.3
+      typescript-5.4:
+        specifier: npm:typescript@5.4.5
+        version: typescript@5.4.5
+      typescript-5.9:
+        specifier: npm:typescript@5.9.3
+        version: typescript@5.9.3
+      typescript-7:
+        specifier: npm:typescript@7.0.2
+        version: typescript@7.0.2
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -428,6 +431,12 @@ importers:
       '@k8sop/runtime':
         specifier: workspace:*
         version: link:../runtime
+      typescript-5.4:
+        specifier: npm:typescript@5.4.5
+        version: typescript@5.4.5
+      typescript-7:
+        specifier: npm:typescript@7.0.2
+        version: typescript@7.0.2
 
   packages/k8sop/create:
     dependencies:

@@ -1,34 +1,43 @@
 /**
- * `npm run new -- FOLDER [options]`: `k8sop new` in a clone, where the project gets a freshly packed file.
+ * `npm run new -- FOLDER [--separate] [options]`: `k8sop new` in a clone, where the project gets freshly packed files.
  * The script of package.json passes two arguments first: the Node that runs npm, and the folder in which npm was called.
  */
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { newCommandWith } from '../packages/cli/src/commands/new.ts';
 import { runCommand } from '../packages/cli/src/commands/run-command.ts';
 import { addNodeBinaries } from './node-binaries.ts';
-import { pack, publishedPackages, root } from './packages.ts';
+import { buildPackages, pack, publishedPackages, root } from './packages.ts';
 
 const [callerNode, callerFolder, ...args] = process.argv.slice(2);
 const isOldNode = spawnSync(callerNode || process.execPath, [join(root, 'scripts/require-node.mjs')]).status !== 0;
 process.chdir(callerFolder || '.');
 
-const command = newCommandWith(async (folder) => {
-  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  for (const one of publishedPackages().filter(({ name }) => name === 'k8sop')) {
-    console.error(`Packing ${one.name} ${one.version}…`);
-    manifest.dependencies[one.name] = `file:${basename(pack(one, folder))}`;
+const isSeparate = args.includes('--separate');
+let needsBuild = isSeparate;
+
+async function packInto(packageFolder: string, project: string): Promise<string> {
+  const one = publishedPackages().find(({ folder }) => folder === packageFolder);
+  if (one === undefined) throw new Error(`${packageFolder} is not a published package`);
+  if (needsBuild) {
+    console.error('Building the separate packages…');
+    buildPackages();
+    needsBuild = false;
   }
-  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
+  console.error(`Packing ${one.name} ${one.version}…`);
+  return `file:${basename(pack(one, project))}`;
+}
+
+function complete(folder: string): void {
   if (!isOldNode) return;
   addNodeBinaries(folder);
   console.error(`Your Node is older than 22.19, so the project installs its own, which npm run and npx use. It is listed in
 optionalDependencies, and stays out of the image. npm install warns about your Node with EBADENGINE; you can ignore that.`);
-});
+}
 
+const command = newCommandWith({ apps: join(root, 'apps'), isSeparate, dependencyOn: packInto, complete });
 process.exitCode = await runCommand(
-  ['new', ...args],
+  ['new', ...args.filter((arg) => arg !== '--separate')],
   { out: (text) => process.stdout.write(text), err: (text) => process.stderr.write(text) },
   { new: async () => command },
 );

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkout, EmptyProject, mustRun } from '../../packages/cli/test/empty-project.ts';
-import { runImageSteps } from './image-steps.ts';
+import { runImageSteps } from '../../packages/k8sop/test/image-steps.ts';
 
 const timeout = 1_200_000;
 const apps = readdirSync(join(checkout, 'apps'));

@@ -6,17 +6,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { checkout, EmptyProject, mustRun, pnpm } from '../../packages/cli/test/empty-project.ts';
-import { compile, expectedCheck, quickStart } from '../../packages/k8sop/test/new-operator.ts';
-
-/** `installed.e2e.test.ts` tests the package in depth. This shows that a build from git has the modules, commands and template. */
-async function useInstalled(project: EmptyProject): Promise<string> {
-  await project.copy(join(checkout, 'packages/k8sop/test/project'));
-  await mustRun(project.folder, process.execPath, 'check.ts');
-  await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator');
-  const folder = join(project.folder, 'my-operator'); // it finds the package in the folder above
-  expect(await compile(folder)).toEqual(expectedCheck.compilerErrors);
-  return await mustRun(folder, 'npm', 'run', 'dev', '--', '--once');
-}
+import { quickStart, useInstalled } from '../../packages/k8sop/test/new-operator.ts';
 
 const reconciled = 'patch deployments.apps default/shop';
 
@@ -61,4 +51,13 @@ it("a fresh clone starts a project with the README's command, although npx may n
   expect(optionalDependencies).toBeUndefined(); // this Node is recent
   expect(dependencies).toEqual({ k8sop: expect.stringMatching(/^file:k8sop-[\d.]+\.tgz$/) });
   expect(await mustRun(folder, 'tar', 'tzf', dependencies.k8sop.slice('file:'.length))).toContain('dist/bin/k8sop.js');
+});
+
+it('npm run new -- --separate writes a project on the separate packages', { timeout: 600_000 }, async () => {
+  await using project = await EmptyProject.create();
+  const folder = join(project.folder, 'my-operator');
+  await mustRun(checkout, 'npm', 'run', 'new', '--', folder, '--separate');
+  await mustRun(folder, 'npm', 'install', '--prefer-offline');
+  expect(await readFile(join(folder, 'src/operator.ts'), 'utf8')).toContain("from '@k8sop/operator'");
+  expect(await mustRun(folder, 'npm', 'run', 'dev', '--', '--once')).toContain(reconciled);
 });

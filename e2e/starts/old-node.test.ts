@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkout, EmptyProject, mustRun, type Outcome, run } from '../../packages/cli/test/empty-project.ts';
 import { quickStart } from '../../packages/k8sop/test/new-operator.ts';
-import { runImageSteps } from './image-steps.ts';
+import { runImageSteps } from '../../packages/k8sop/test/image-steps.ts';
 
 const timeout = 1_200_000;
 const passed = { code: 0 };

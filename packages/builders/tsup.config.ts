@@ -1,6 +1,7 @@
 import { globSync } from 'node:fs';
 import { minify, type SourceMapOptions } from 'terser';
 import { defineConfig, type Options } from 'tsup';
+import { addNodeCheckToCommands } from '../../scripts/release/node-check.ts';
 import { declare, moduleOptions } from '../../scripts/release/package-build.ts';
 
 /** One entry per group and version: `src/gen/apps/v1.ts` becomes `k8s/apps/v1`. */
@@ -75,6 +76,7 @@ export default defineConfig([
     ...shared,
     entry: tools,
     outDir: 'dist/tools',
+    onSuccess: async () => addNodeCheckToCommands(import.meta.dirname),
     esbuildPlugins: [
       {
         name: 'import the library',

@@ -3,14 +3,15 @@
  * class is the same class whichever entry it is imported from. Runs as `prepare` of the root manifest, which is what an
  * install from git reads, with nothing but that manifest's dependencies.
  */
-import { copyFileSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { writeBundledLibraries } from '../../scripts/release/bundled-libraries.ts';
 import { writeDeclarations } from '../../scripts/release/declarations.ts';
 import { lessOfUndici } from '../../scripts/release/less-of-undici.ts';
-import { editSourceMap, oneLineLower, withoutLibrarySources } from '../../scripts/release/source-maps.ts';
+import { addNodeCheck } from '../../scripts/release/node-check.ts';
+import { editSourceMap, withoutLibrarySources } from '../../scripts/release/source-maps.ts';
 
 interface Manifest {
   readonly name: string;
@@ -119,17 +120,8 @@ const { metafile } = await build({
   logOverride: { 'unsupported-dynamic-import': 'silent' }, // users' modules, named on a command line
 });
 
-// Imports are evaluated first and in order, so the Node version is checked before any code that depends on it.
-copyFileSync(join(root, 'scripts/require-node.mjs'), join(dist, 'internal/require-node.js'));
-for (const entry of [...entries.keys(), ...commands.keys()]) {
-  const file = join(dist, `${entry}.js`);
-  const check = `import '${relative(dirname(file), join(dist, 'internal/require-node.js')).replace(/^(?!\.)/, './')}';\n`;
-  writeFileSync(
-    file,
-    readFileSync(file, 'utf8').replace(/^(#!.*\n)?/, (first) => first + check),
-  );
-  editSourceMap(`${file}.map`, oneLineLower);
-}
+const entryFiles = [...entries.keys(), ...commands.keys()].map((entry) => join(dist, `${entry}.js`));
+addNodeCheck(entryFiles, join(dist, 'internal'));
 for (const file of globSync('**/*.js.map', { cwd: dist })) editSourceMap(join(dist, file), withoutLibrarySources);
 
 const header = '/// <reference types="node" />\n';

@@ -13,6 +13,7 @@ const parts: Readonly<Record<string, string>> = {
   undici: 'parts/undici.js',
   'prom-client': 'parts/prom-client.js',
   '@kubernetes/client-node': 'parts/client-node.js',
+  yaml: 'parts/yaml.js', // it stays a dependency, because the builders read manifests with that copy
 };
 const builtIn = Object.keys(parts);
 

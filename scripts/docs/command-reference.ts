@@ -1,5 +1,5 @@
 /**
- * Writes docs/reference/commands.md from the text that each command prints for `--help`.
+ * Writes docs/reference/commands.md from the text that each command prints for `--help`. Its last section is written by hand, and stays.
  *
  *     node scripts/docs/command-reference.ts --write
  */
@@ -40,7 +40,9 @@ export function commandReference(): string {
     .map((text) => ({ name: /k8sop\S*( [a-z]+\b)?/.exec(text)?.[0] ?? '', text }))
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, text }) => `## \`${name}\`\n\n\`\`\`text\n${text}\n\`\`\`\n`);
-  return `# Commands\n\n<!-- npm run fix generates this page from the sources. -->\n\nEach command prints this text for \`--help\`.\n\n${sections.join('\n')}`;
+  const page = readFileSync(commandReferencePath, 'utf8');
+  const handWritten = page.slice(page.indexOf('\n## The operator module\n'));
+  return `# Commands\n\n<!-- npm run fix generates this page from the sources, up to "The operator module". -->\n\nEach command prints this text for \`--help\`.\n\n${sections.join('\n')}${handWritten}`;
 }
 
 if (process.argv[1] === import.meta.filename && process.argv.includes('--write')) {

@@ -9,6 +9,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { pnpmSettings } from '../../packages/cli/src/commands/separate-packages.ts';
 import { buildPackages, type Package, pack, packedName, publishedPackages, root } from '../packages.ts';
 
 try {
@@ -31,7 +32,8 @@ function packSeparate(out: string | undefined): void {
   // Users install k8sop-*.tgz, which must not match the files of an earlier version.
   if (out === undefined) rmSync(folder, { recursive: true, force: true });
   const packages = publishedPackages().filter(({ name }) => name.startsWith('@k8sop/'));
-  const [file, settings] = [join(folder, 'pnpm-workspace.yaml'), pnpmSettings(packages)];
+  const file = join(folder, 'pnpm-workspace.yaml');
+  const settings = pnpmSettings(Object.fromEntries(packages.map((one) => [one.name, `file:${packedName(one)}`])));
   if (existsSync(file) && readFileSync(file, 'utf8') !== settings)
     throw new Error(`${file} exists with other settings; pack into another folder, and merge the two files`);
   packInto(folder, packages);
@@ -48,17 +50,6 @@ function packInto(folder: string, packages: readonly Package[]): void {
     console.error(`Packing ${one.name} ${one.version}…`);
     print(pack(one, folder));
   }
-}
-
-function pnpmSettings(packages: readonly Package[]): string {
-  return `# Without these, pnpm asks the registry for the packages' dependencies on each other.
-overrides:
-${packages.map((one) => `  "${one.name}": file:${packedName(one)}`).join('\n')}
-# Both packages work without their install scripts.
-allowBuilds:
-  classic-level: false
-  protobufjs: false
-`;
 }
 
 function print(file: string): void {

@@ -2,12 +2,14 @@
 import { join } from 'node:path';
 import type { Options } from 'tsup';
 import { writeDeclarations } from './declarations.ts';
+import { addNodeCheckToCommands } from './node-check.ts';
 
 /** What all builds share. */
 export const moduleOptions: Options = {
   format: ['esm'],
   sourcemap: true,
   clean: true,
+  external: [/^@k8sop\//], // also an optional peer, which only peerDependenciesMeta lists
   target: 'node22.19', // lowers `await using`
   removeNodeProtocol: false, // tsup strips `node:` by default; node:sqlite and node:test need it
 };
@@ -23,8 +25,13 @@ export interface PackageEntries {
  * Modules and declarations of a package. The declarations are written file by file, which takes a tenth of the time
  * that tsup's own need, because `isolatedDeclarations` holds for all sources.
  */
-export function packageBuild({ folder, entry }: PackageEntries): Options {
-  return { ...moduleOptions, entry: { ...entry }, onSuccess: async () => declare({ folder, entry }) };
+export function packageBuild({ folder, entry }: PackageEntries, addFiles?: () => void): Options {
+  const onSuccess = async (): Promise<void> => {
+    declare({ folder, entry });
+    addNodeCheckToCommands(folder);
+    addFiles?.();
+  };
+  return { ...moduleOptions, entry: { ...entry }, onSuccess };
 }
 
 export function declare({ folder, entry }: PackageEntries): void {

@@ -1,4 +1,4 @@
-/** Edits to the source maps that esbuild writes for the package `k8sop`. */
+/** Edits to the source maps that esbuild writes. */
 import { readFileSync, writeFileSync } from 'node:fs';
 
 interface SourceMap {

@@ -18,6 +18,10 @@ it('each package is published after the packages that it depends on', () => {
   expect(packages.filter(({ needs }, index) => needs.some((name) => names.indexOf(name) > index))).toEqual([]);
 });
 
+it('no package restricts the version of @kubernetes/client-node that a project installs', () => {
+  expect(publishedPackages().filter(({ needs }) => needs.includes('@kubernetes/client-node'))).toEqual([]);
+});
+
 it('each changeset names k8sop, whose changelog has the notes of all packages', () => {
   const levelsIn = (file: string) => parse(String(readFileSync(join(root, file), 'utf8').split('---')[1]));
   expect(globSync('.changeset/*.md', { cwd: root }).filter((file) => !levelsIn(file).k8sop)).toEqual([]);

@@ -57,7 +57,7 @@ export const scenarios: readonly Scenario[] = [
       assert.deepEqual(await ofClaims(install, 'storageClassName'), [`${install.name}-fast`]);
 
       assert.match(await deployRaft(install), /^apply +0 changed/m);
-      assert.match(await install.paste(operating('k8sop-raft.js status')), /leader/);
+      assert.match(await install.paste(operating('k8sop-raft status')), /leader/);
       await traffic.verify();
     },
   },

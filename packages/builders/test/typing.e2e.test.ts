@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 
 const project = fileURLToPath(new URL('typing/', import.meta.url));
-const root = createRequire(new URL('../../../package.json', import.meta.url));
+const fromHere = createRequire(import.meta.url);
 
 /** Written next to the fixtures for one test, and removed after it. */
 const scratch = join(project, 'scratch.test-d.ts');
@@ -15,7 +15,7 @@ const scratch = join(project, 'scratch.test-d.ts');
 type Compiler = 'typescript-7' | 'typescript-5.9' | 'typescript-5.4';
 
 function check(compiler: Compiler, config: string = project): Promise<{ code: number | string; output: string }> {
-  const home = dirname(root.resolve(`${compiler}/package.json`));
+  const home = dirname(fromHere.resolve(`${compiler}/package.json`));
   const bin = join(home, 'bin', 'tsc');
   return new Promise((done) => {
     // The native compiler checks the declarations of libraries. TypeScript 5.9 needs 20 s of CPU time for those of TypeBox.

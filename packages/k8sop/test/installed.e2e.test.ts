@@ -9,8 +9,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TcpProxy } from '../../runtime/test/tcp-proxy.ts';
 import { DevSession } from '../../cli/test/dev-session.ts';
 import { checkout, EmptyProject, mustRun, type Outcome, pnpm, run } from '../../cli/test/empty-project.ts';
-import { check, compile, deploy, deployed, fromRoot, quickStart, expectedCheck } from './new-operator.ts';
+import { compile, deploy, deployed, fromHere, onlyVitestMissing, quickStart } from './new-operator.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
+import { developmentSteps, releaseSteps } from './project-steps.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
 let project: EmptyProject;
@@ -106,7 +107,7 @@ describe('the installed package k8sop', () => {
       allowImportingTsExtensions: true,
     };
     await project.write('tsconfig.json', JSON.stringify({ compilerOptions, files: ['check.ts'] }));
-    const tsc = join(dirname(fromRoot.resolve(`${compiler}/package.json`)), 'bin/tsc');
+    const tsc = join(dirname(fromHere.resolve(`${compiler}/package.json`)), 'bin/tsc');
     expect(await project.run(process.execPath, tsc, '--pretty', 'false')).toEqual({ ...passed, stdout: '' });
   });
 
@@ -150,7 +151,7 @@ describe('the installed package k8sop', () => {
       await elected.run({ kubeconfig: 'kubeconfig' }).catch((error: unknown) => console.log(String(error)));
       process.exit();`,
     );
-    const esbuild = join(dirname(fromRoot.resolve('esbuild/package.json')), 'bin/esbuild');
+    const esbuild = join(dirname(fromHere.resolve('esbuild/package.json')), 'bin/esbuild');
     const options = [
       '--bundle',
       '--platform=node',
@@ -170,7 +171,7 @@ describe('the installed package k8sop', () => {
     const filter = (path: string): boolean => basename(path) !== 'node_modules';
     await cp(join(checkout, 'apps/webapp-operator'), folder, { recursive: true, filter });
     expect(await readFile(join(folder, 'package.json'), 'utf8')).not.toContain('workspace:');
-    expect(await compile(folder)).toEqual(expectedCheck.compilerErrors);
+    expect(await compile(folder)).toEqual(onlyVitestMissing);
   });
 
   describe('k8sop new my-operator --ha', () => {
@@ -190,8 +191,9 @@ describe('the installed package k8sop', () => {
       expect(await readdir(join(project.folder, 'begun'))).toEqual(await readdir(folder()));
     });
 
-    it('writes an operator that compiles, with a test that passes', { timeout: 180_000 }, async () => {
-      expect(await check(folder())).toEqual(expectedCheck);
+    // `separate-packages.e2e.test.ts` runs the tests of such a project.
+    it('writes an operator that compiles', async () => {
+      expect(await compile(folder())).toEqual(onlyVitestMissing);
     });
 
     it('prints manifests that wait for no Secret', async () => {
@@ -325,23 +327,19 @@ describe('the installed package k8sop', () => {
       await mkdir(join(started.folder, 'checkout'));
       await started.write('checkout/package.json', '{}\n'); // npx resolves the file against the nearest project
       await copyFile(join(project.folder, packed), join(started.folder, 'checkout', packed));
-    });
+      // `e2e/starts/git-install.test.ts` runs the README's first command, which needs a clone.
+      const [install = ''] = (await quickStart()).split('\nnpm test');
+      const fromFile = install.replace('npm run new --', `npx --yes ./${packed} new`);
+      await mustRun(join(started.folder, 'checkout'), 'bash', '-ec', fromFile);
+    }, 300_000);
     afterAll(() => started[Symbol.asyncDispose]());
 
-    it('leads from the packed file to an operator that runs', async () => {
-      // `e2e/starts/git-install.test.ts` runs the first command, which needs a clone.
-      const [create = '', ...commands] = (await quickStart()).split('\n');
-      expect(commands.at(-1)).toBe('npm run dev');
-      const fromFile = create.replace('npm run new --', `npx --yes ./${packed} new`);
-      const stdout = await mustRun(
-        join(started.folder, 'checkout'),
-        'bash',
-        '-ec',
-        `${fromFile}\n${commands.join('\n')} -- --once`,
-      );
-      expect(stdout).toMatch(/Tests.*4 passed/);
-      expect(stdout).toContain('patch deployments.apps default/shop');
-    }, 300_000);
+    it("continues in the README with the project's tests and k8sop dev", async () => {
+      expect(await quickStart()).toMatch(/\nnpm install\nnpm test\nnpm run dev$/);
+    });
+
+    developmentSteps(folder);
+    releaseSteps(folder);
 
     it('continues under k8sop dev when the kind is renamed, broken and fixed', async () => {
       await using dev = new DevSession(folder());
@@ -371,14 +369,6 @@ describe('the installed package k8sop', () => {
       expect(dev.output).not.toContain('manager stops');
       expect(existsSync(dirname(`${dev.output.match(/(?<=KUBECONFIG=).*/)?.[0]}`))).toBe(false);
     }, 300_000);
-
-    it("prints manifests under the project's name", async () => {
-      const manifests = await mustRun(folder(), 'npm', 'run', '--silent', 'manifests');
-      expect(manifests).toContain('name: shops.example.com');
-      expect(manifests).toContain('image: registry.example.com/my-operator');
-      expect(manifests).toContain('name: my-operator-lease');
-      expect(manifests).not.toMatch(/(webapp|shop)-operator/);
-    });
 
     it('deploys it with the RBAC permissions that it needs', { timeout: 180_000 }, async () => {
       expect(await deploy(folder())).toEqual(deployed);
@@ -413,7 +403,7 @@ describe('the installed package k8sop', () => {
         'current-context': 'x',
       };
       await project.write('proxied', JSON.stringify(kubeconfig));
-      await cp(dirname(fromRoot.resolve('undici/package.json')), join(project.folder, 'node_modules/undici'), {
+      await cp(dirname(fromHere.resolve('undici/package.json')), join(project.folder, 'node_modules/undici'), {
         recursive: true,
       });
       const script = `import { Agent, setGlobalDispatcher } from 'undici';

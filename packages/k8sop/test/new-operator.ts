@@ -11,11 +11,11 @@ import { startApiServer } from '@k8sop/apiserver';
 import { expect } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
-import { checkout, mustRun, type Outcome, run } from '../../cli/test/empty-project.ts';
+import { checkout, type EmptyProject, mustRun, type Outcome, run } from '../../cli/test/empty-project.ts';
 
-export const fromRoot: NodeJS.Require = createRequire(join(checkout, 'package.json'));
+export const fromHere: NodeJS.Require = createRequire(import.meta.url);
 
-const program = (name: string, file: string): string => join(dirname(fromRoot.resolve(`${name}/package.json`)), file);
+const program = (name: string, file: string): string => join(dirname(fromHere.resolve(`${name}/package.json`)), file);
 const compiler = program('typescript-7', 'bin/tsc');
 
 /** The commands of the README's shell block that starts a project, without comments. */
@@ -30,17 +30,18 @@ export async function compile(folder: string): Promise<string> {
   return (await run(folder, process.execPath, compiler, '--pretty', 'false')).stdout;
 }
 
-/** Compiles such a project, and runs its tests with the checkout's Vitest. */
-export async function check(folder: string): Promise<{ readonly compilerErrors: string; readonly tests: string }> {
-  const tested = await run(folder, process.execPath, program('vitest', 'vitest.mjs'), 'run');
-  return { compilerErrors: await compile(folder), tests: tested.stdout };
-}
+/** The expected result of `compile` for a new operator. */
+export const onlyVitestMissing = expect.stringMatching(/^test.*Cannot find module 'vitest'.*\n$/) as string;
 
-/** The expected result of `check` for a new operator. */
-export const expectedCheck = {
-  compilerErrors: expect.stringMatching(/^test.*Cannot find module 'vitest'.*\n$/) as string,
-  tests: expect.stringMatching(/Tests.*4 passed/) as string,
-};
+/** Shows that a build from git has the modules, commands and template. Resolves with the output of `k8sop dev`. */
+export async function useInstalled(project: EmptyProject): Promise<string> {
+  await project.copy(join(import.meta.dirname, 'project'));
+  await mustRun(project.folder, process.execPath, 'check.ts');
+  await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator');
+  const folder = join(project.folder, 'my-operator'); // it finds the package in the folder above
+  expect(await compile(folder)).toEqual(onlyVitestMissing);
+  return await mustRun(folder, 'npm', 'run', 'dev', '--', '--once');
+}
 
 export interface Deployment {
   readonly applied: Outcome;

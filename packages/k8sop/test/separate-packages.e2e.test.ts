@@ -2,7 +2,6 @@
 import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
 import {
@@ -15,6 +14,7 @@ import {
   run,
 } from '../../cli/test/empty-project.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
+import { developmentSteps, releaseSteps } from './project-steps.ts';
 import { ReplicatedCounter } from './replicated-counter.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
@@ -40,7 +40,7 @@ function installCommand(name: string): string {
 }
 
 /** One entry for each installed copy of a package of ours, whichever package manager installed it. */
-function installedIn({ folder }: EmptyProject): readonly string[] {
+function installedIn({ folder }: { readonly folder: string }): readonly string[] {
   const paths = globSync('{,.pnpm/*/node_modules/,@k8sop/*/node_modules/}{k8sop,@k8sop/*}', {
     cwd: join(folder, 'node_modules'),
   });
@@ -77,6 +77,16 @@ async function projectWith(name: string, manager = 'npm'): Promise<EmptyProject>
   return project;
 }
 
+const facades = new Map<string, EmptyProject>();
+afterAll(() => Promise.all(Array.from(facades.values(), (project) => project[Symbol.asyncDispose]())));
+
+/** Installs the facade once for each package manager. */
+async function facadeWith(manager: string): Promise<EmptyProject> {
+  const project = facades.get(manager) ?? (await projectWith('@k8sop/operator', manager));
+  facades.set(manager, project);
+  return project;
+}
+
 it("packing keeps a pnpm-workspace.yaml of the user's, and names the way out", async () => {
   await using project = await EmptyProject.create();
   await project.write('pnpm-workspace.yaml', 'packages: [mine]\n');
@@ -86,21 +96,20 @@ it("packing keeps a pnpm-workspace.yaml of the user's, and names the way out", a
   expect(readFileSync(join(project.folder, 'pnpm-workspace.yaml'), 'utf8')).toBe('packages: [mine]\n');
 });
 
-describe.each(['npm', 'pnpm'])('the facade, installed with %s', { timeout: 300_000 }, (manager) => {
+describe.each([
+  { manager: 'npm', flags: [], install: 'npm install', steps: [developmentSteps, releaseSteps] },
+  {
+    manager: 'pnpm',
+    flags: ['--ha'],
+    install: `npx --yes ${packageManager} install --config.hoist=false`,
+    steps: [developmentSteps],
+  },
+])('the facade, installed with $manager', { timeout: 300_000 }, ({ manager, flags, install, steps }) => {
   let project: EmptyProject;
-  const k8sop = (...args: string[]): Promise<Outcome> => project.run('node_modules/.bin/k8sop', ...args);
 
   beforeAll(async () => {
-    project = await projectWith('@k8sop/operator', manager);
-    const [example = ''] = examplesOf(project, 'operator');
-    await project.write('operator.ts', example.replace(/^\/\/ This starts[^]*/m, 'export { operator };'));
-    await project.write(
-      'k8sop.config.ts',
-      `import { defineConfig } from '@k8sop/cli';
-      export default defineConfig({ operator: 'operator.ts', image: 'greetings:1' });`,
-    );
+    project = await facadeWith(manager);
   }, 300_000);
-  afterAll(() => project[Symbol.asyncDispose]());
 
   it('has one copy of each package, and not k8sop', () => {
     expect(installedIn(project)).toEqual(names);
@@ -117,24 +126,22 @@ describe.each(['npm', 'pnpm'])('the facade, installed with %s', { timeout: 300_0
     expect(globSync('data/0/**/CURRENT', { cwd: project.folder })).toHaveLength(1);
   });
 
-  it('runs k8sop dev', async () => {
-    const sample = '{ apiVersion: example.com/v1, kind: Greeting, metadata: { name: a }, spec: { text: b } }';
-    await project.write('sample.yaml', sample);
-    const stdout = expect.stringMatching(/ConfigMap a +created/);
-    expect(await k8sop('dev', 'operator.ts', '--once', '--samples', 'sample.yaml')).toMatchObject({ code: 0, stdout });
-  });
+  describe('a project from its k8sop new', () => {
+    let outside: EmptyProject;
+    const folder = (): string => join(outside.folder, 'my-operator');
 
-  it('runs k8sop manifests and k8sop plan with its configuration file', async () => {
-    expect(await k8sop('manifests')).toMatchObject({ code: 0, stdout: expect.stringContaining('greetings:1') });
-    await using api = await startApiServer();
-    await project.write('kubeconfig', api.kubeconfig());
-    const stdout = expect.stringContaining('greetings.example.com');
-    expect(await k8sop('plan', '--kubeconfig', 'kubeconfig')).toMatchObject({ code: 0, stdout });
-  });
+    beforeAll(async () => {
+      outside = await EmptyProject.create();
+      await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', folder(), ...flags);
+      await mustRun(folder(), 'sh', '-c', `${install} --prefer-offline`);
+    }, 300_000);
+    afterAll(() => outside[Symbol.asyncDispose]());
 
-  it('names the way to a new project, because k8sop new has no samples', async () => {
-    expect(await k8sop('new', 'mine')).toMatchObject({ code: 1, stderr: expect.stringContaining('npm run new') });
-    expect(globSync('mine*', { cwd: project.folder })).toEqual([]);
+    it('installs one copy of each package, and not k8sop', () => {
+      expect(installedIn({ folder: folder() })).toEqual(names);
+    });
+
+    for (const addSteps of steps) addSteps(folder);
   });
 });
 
@@ -142,10 +149,43 @@ describe('the separate packages', { timeout: 300_000 }, () => {
   let project: EmptyProject;
 
   beforeAll(async () => {
-    project = await projectWith('@k8sop/operator', 'pnpm');
+    project = await facadeWith('pnpm');
     await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', 'prom-client@^15', '@types/node@^24');
   }, 300_000);
-  afterAll(() => project[Symbol.asyncDispose]());
+
+  it.each([
+    { flags: ['--sample', 'manifests'], packages: ['apiserver', 'builders'] },
+    { flags: ['--sample', 'replicated-kv'], packages: ['raft-core', 'raft-level'] },
+    { flags: ['--sample', 'ha-webapp-operator'], packages: names },
+    { flags: ['--crd', join(checkout, 'e2e/takeover/crd.yaml')], packages: names },
+  ])('write a project with only the packed files that it needs: k8sop new $flags', async ({ flags, packages }) => {
+    await using outside = await EmptyProject.create();
+    const cwd = join(outside.folder, 'mine');
+    await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', cwd, ...flags);
+    const files = globSync('*.tgz', { cwd }).sort();
+    expect(files.map((file) => file.replaceAll(/^k8sop-|-\d.*/g, ''))).toEqual(packages);
+    const texts = globSync('**/*.{ts,md}', { cwd }).map((file) => readFileSync(join(cwd, file), 'utf8'));
+    expect(texts.join('')).not.toMatch(/from 'k8sop|packages\/cli/);
+  });
+
+  describe('on Node 20', () => {
+    const oldNode = "--import=data:text/javascript,Object.defineProperty(process.versions,'node',{value:'20.20.2'})";
+
+    it.each(['apiserver', 'builders', 'cli', 'operator'])(
+      'the command of %s names the Node that it needs',
+      async (name) => {
+        const root = join(project.folder, 'node_modules/@k8sop', name);
+        const { bin } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+        const outcome = await run(root, process.execPath, oldNode, ...Object.values<string>(bin), '--help');
+        expect(outcome).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining('needs Node >= 22.19') });
+      },
+    );
+
+    it('no library exits the process', async () => {
+      const script = names.map((name) => `import '@k8sop/${name}';`).join('\n');
+      expect(await project.module(script, oldNode)).toMatchObject(passed);
+    });
+  });
 
   it('work together, and carry their licenses', async () => {
     for (const name of names) {

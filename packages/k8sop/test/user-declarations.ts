@@ -3,12 +3,12 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import type { EmptyProject } from '../../cli/test/empty-project.ts';
-import { fromRoot } from './new-operator.ts';
+import { fromHere } from './new-operator.ts';
 
 /** Writes `library.ts`. Returns its declarations, and the errors of emitting and of importing them. */
 export async function emitLibrary(project: EmptyProject, source: string): Promise<{ emitted: string; errors: string }> {
   await project.write('library.ts', source);
-  const compiler = join(dirname(fromRoot.resolve('typescript-7/package.json')), 'bin/tsc');
+  const compiler = join(dirname(fromHere.resolve('typescript-7/package.json')), 'bin/tsc');
   const types = existsSync(join(project.folder, 'node_modules/@types/node')) ? ['--types', 'node'] : [];
   const options = [
     ...types,

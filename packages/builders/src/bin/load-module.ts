@@ -1,5 +1,5 @@
 /**
- * Imports a user's module and starts nothing: its calls of `.run()` are intercepted. docs/reference/operator-module.md is the
+ * Imports a user's module and starts nothing: its calls of `.run()` are intercepted. docs/reference/commands.md is the
  * contract for users.
  */
 import { existsSync } from 'node:fs';

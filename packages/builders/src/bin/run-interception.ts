@@ -1,6 +1,6 @@
 /**
  * Entry `@k8sop/builders/run-interception`: the contract between an operator and a tool that imports the user's module without
- * starting it (docs/reference/operator-module.md). The tool calls `interceptRuns` before the import, and each `.run()` goes through
+ * starting it (docs/reference/commands.md). The tool calls `interceptRuns` before the import, and each `.run()` goes through
  * `interceptedRun`.
  */
 import type { Manifests } from '../manifests.ts';

@@ -7,6 +7,13 @@ import { isDns1035Label, shellWord } from '@k8sop/builders/syntax';
 import { type Command, onlyOne, type Output, readArguments, UsageError } from './command.ts';
 import { sourcesFromCrd } from './new-from-crd.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
+import {
+  type Dependencies,
+  isSeparatePackage,
+  onSeparatePackages,
+  pnpmSettings,
+  separateDependencies,
+} from './separate-packages.ts';
 
 interface Sample {
   /** An operator also gets the template's Containerfile, configuration and scripts, and its `samples` unless it has its own. */
@@ -17,6 +24,8 @@ interface Sample {
 
 /** The default sample. All projects get its TypeScript and test configuration. */
 const template = 'webapp-operator';
+/** The sample that lists the separate packages which the template needs in place of `k8sop`. */
+const separateTemplate = 'sidecar-injector';
 const samples: Readonly<Record<string, Sample>> = {
   [template]: { start: 'operator', next: 'npm run dev' },
   'ha-webapp-operator': { start: 'operator', next: 'npm run dev' },
@@ -28,7 +37,7 @@ const samples: Readonly<Record<string, Sample>> = {
 const usage = `Usage: k8sop new FOLDER [--crd FILE [--kind KIND]] [--ha] [--sample NAME]
 
 Writes a project with its tests into a new folder. k8sop never regenerates these files. An operator is deployed under the
-folder's name.
+folder's name. The project depends on k8sop, or on the separate packages if this command comes from @k8sop/cli.
 
   --crd FILE       start from the CRDs in this YAML file ('-' reads standard input), instead of a sample
   --kind KIND      the kind to reconcile, if the file has several (default: the first)
@@ -40,17 +49,32 @@ folder's name.
                    replicated-kv        a key-value store on raft-core, without Kubernetes
 `;
 
-/** Changes the files of a project, before the project appears under its name. */
-type Completion = (folder: string) => Promise<void>;
-
-export const newCommand: Command = { usage, run: (args, output) => create(args, output) };
-
-/** The command with a last step, for `npm run new` in a clone. */
-export function newCommandWith(complete: Completion): Command {
-  return { usage, run: (args, output) => create(args, output, complete) };
+/** Where a project's files and packages come from. */
+export interface Origin {
+  /** The folder of the samples. */
+  readonly apps: string;
+  /** Whether the project depends on the `@k8sop/*` packages instead of `k8sop`. */
+  readonly isSeparate: boolean;
+  /** The specifier with which the project in `folder` installs the package at `root`. */
+  readonly dependencyOn: (root: string, folder: string) => Promise<string>;
+  /** Changes the files of a project, before the project appears under its name. */
+  readonly complete?: (folder: string) => void;
 }
 
-async function create(args: readonly string[], output: Output, complete?: Completion): Promise<void> {
+export const newCommand: Command = { usage, run: (args, output) => create(args, output, ownOrigin()) };
+
+/** The command for `npm run new` in a clone. */
+export function newCommandWith(origin: Origin): Command {
+  return { usage, run: (args, output) => create(args, output, origin) };
+}
+
+function ownOrigin(): Origin {
+  const root = packageRoot();
+  const isSeparate = readManifest(root).name !== 'k8sop';
+  return { apps: join(root, isSeparate ? 'dist/apps' : 'apps'), isSeparate, dependencyOn };
+}
+
+async function create(args: readonly string[], output: Output, origin: Origin): Promise<void> {
   const { values, positionals } = readArguments(args, {
     crd: { type: 'string' },
     kind: { type: 'string' },
@@ -83,9 +107,10 @@ async function create(args: readonly string[], output: Output, complete?: Comple
   const scratch = `${resolve(folder)}-${randomUUID()}`;
   await mkdir(scratch, { recursive: true });
   try {
-    await writeProject(scratch, { ...sample, name, from: values.sample, ha: values.ha });
+    await writeProject(scratch, { ...sample, name, from: values.sample, ha: values.ha }, origin);
     if (own !== undefined) await replaceSources(scratch, own);
-    await complete?.(scratch);
+    if (origin.isSeparate) await moveToSeparatePackages(scratch);
+    origin.complete?.(scratch);
     await rename(scratch, folder);
   } finally {
     await rm(scratch, { recursive: true, force: true });
@@ -100,11 +125,11 @@ interface Project extends Sample {
   readonly ha: boolean;
 }
 
-async function writeProject(folder: string, project: Project): Promise<void> {
+async function writeProject(folder: string, project: Project, origin: Origin): Promise<void> {
   const { name, from, start } = project;
-  const root = packageRoot();
+  const { apps } = origin;
   const copy = async (sample: string, ...parts: readonly string[]): Promise<void> => {
-    const source = join(root, 'apps', sample);
+    const source = join(apps, sample);
     for (const file of await filesOf(source, parts)) {
       await mkdir(dirname(join(folder, file)), { recursive: true });
       await writeFile(join(folder, file), adapted(file, await readFile(join(source, file), 'utf8'), project));
@@ -114,26 +139,41 @@ async function writeProject(folder: string, project: Project): Promise<void> {
   await copy(template, 'tsconfig.json', 'vitest.config.ts');
   if (start === 'operator') {
     await copy(template, 'Containerfile', '.dockerignore', 'k8sop.config.ts');
-    await copy(existsSync(join(root, 'apps', from, 'samples')) ? from : template, 'samples');
+    await copy(existsSync(join(apps, from, 'samples')) ? from : template, 'samples');
   }
 
-  const { description: _, license: __, ...base } = readManifest(join(root, 'apps', template));
+  const { description: _, license: __, ...base } = readManifest(join(apps, template));
   const { test, typecheck } = base.scripts ?? {};
   const manifest = {
     ...base,
     name,
     scripts: start === 'operator' ? base.scripts : { start: start.script, test, typecheck },
-    dependencies: { k8sop: await dependencyOn(root, folder) },
-    devDependencies: toolsOf(root, from),
+    ...(await dependenciesOf(folder, from, origin)),
   };
   await writeFile(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   await writeFile(join(folder, '.gitignore'), 'node_modules/\n');
 }
 
-/** The sample's own tools and libraries. The package `k8sop` replaces all of `@k8sop/*`. */
-function toolsOf(root: string, sample: string): Readonly<Record<string, string>> {
-  const tools = Object.entries(readManifest(join(root, 'apps', sample)).devDependencies ?? {});
-  return Object.fromEntries(tools.filter(([name]) => !name.startsWith('@k8sop/')));
+async function dependenciesOf(folder: string, sample: string, origin: Origin): Promise<Dependencies> {
+  const specifierOf = (root: string): Promise<string> => origin.dependencyOn(root, folder);
+  if (origin.isSeparate)
+    return separateDependencies(join(origin.apps, sample === template ? separateTemplate : sample), specifierOf);
+  const tools = Object.entries(readManifest(join(origin.apps, sample)).devDependencies ?? {});
+  return {
+    dependencies: { k8sop: await specifierOf(packageRoot()) },
+    devDependencies: Object.fromEntries(tools.filter(([name]) => !isSeparatePackage(name))),
+  };
+}
+
+/** Runs after all other steps, because they write and match imports of `k8sop`. */
+async function moveToSeparatePackages(folder: string): Promise<void> {
+  const textFiles = (await filesOf(folder, ['.'])).filter((file) => !file.endsWith('.tgz'));
+  for (const file of textFiles) {
+    const path = join(folder, file);
+    await writeFile(path, onSeparatePackages(file, await readFile(path, 'utf8')));
+  }
+  const { dependencies, devDependencies } = readManifest(folder);
+  await writeFile(join(folder, 'pnpm-workspace.yaml'), pnpmSettings({ ...dependencies, ...devDependencies }));
 }
 
 /** Turns the template's project into one with these files. */

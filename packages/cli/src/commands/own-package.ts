@@ -1,4 +1,4 @@
-/** The installed package `k8sop` that this file belongs to, and how a new project gets the same package. */
+/** The installed package that this file belongs to, and how a new project gets the same copy of a package. */
 import { execSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -16,16 +16,18 @@ interface Manifest {
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
+/** The folder of the package `k8sop`, or of an installed `@k8sop/cli`. A clone counts as `k8sop`. */
 export function packageRoot(): string {
-  const root = ancestors(import.meta.dirname).find((folder) => readManifest(folder).name === 'k8sop');
+  const root = ancestors(import.meta.dirname).find((folder) => {
+    const { name } = readManifest(folder);
+    return name === 'k8sop' || (name === '@k8sop/cli' && isInstalled(folder));
+  });
   if (root !== undefined) return root;
-  const isSeparate = ancestors(import.meta.dirname).some((folder) => readManifest(folder).name === '@k8sop/cli');
-  throw new CommandError(
-    'PACKAGE_INCOMPLETE',
-    isSeparate
-      ? '@k8sop/cli has no samples; in a clone of k8sop, run "npm run new -- FOLDER", or copy apps/ha-webapp-operator for a project on the separate packages'
-      : 'the package k8sop is incomplete; install it again',
-  );
+  throw new CommandError('PACKAGE_INCOMPLETE', 'the package k8sop or @k8sop/cli is incomplete; install it again');
+}
+
+function isInstalled(root: string): boolean {
+  return root.split(sep).includes('node_modules');
 }
 
 /**
@@ -33,12 +35,13 @@ export function packageRoot(): string {
  * came from one. A packed file is put into `folder`, so that the project and its image build need nothing else.
  */
 export async function dependencyOn(root: string, folder: string): Promise<string> {
-  if (!root.split(sep).includes('node_modules')) return `file:${root}`; // a checkout
+  if (!isInstalled(root)) return `file:${root}`; // a checkout
+  const { name = '', version } = readManifest(root);
   for (const project of ancestors(dirname(root))) {
     const { dependencies, devDependencies } = readManifest(project);
     const declared = { ...devDependencies, ...dependencies };
-    const source = declared['k8sop'];
-    if (source === undefined && 'create-k8sop' in declared) return `^${readManifest(root).version}`; // npm init k8sop
+    const source = declared[name];
+    if (source === undefined && isIndirectlyFromRegistry(name, declared)) return `^${version}`;
     if (source === undefined) continue;
     if (/^(workspace|catalog|link):/.test(source)) break; // meaningless in another project
     const [, path] = /^(?:file:|(?=\.{0,2}\/))(.*)$/.exec(source) ?? [];
@@ -52,6 +55,11 @@ export async function dependencyOn(root: string, folder: string): Promise<string
   return `file:${await repack(root, folder)}`; // installed globally, or its source is gone
 }
 
+/** As after `npm init k8sop` or `npx @k8sop/cli`. Unlike a path or a URL, a range or a tag has neither a colon nor a slash. */
+function isIndirectlyFromRegistry(name: string, declared: Readonly<Record<string, string>>): boolean {
+  return name === 'k8sop' ? 'create-k8sop' in declared : /^[^:/]+$/.test(declared['@k8sop/cli'] ?? '');
+}
+
 /** Packs the installed package into `folder`, and returns the file's name. */
 async function repack(root: string, folder: string): Promise<string> {
   const copy = await mkdtemp(join(tmpdir(), 'k8sop-'));
@@ -60,7 +68,7 @@ async function repack(root: string, folder: string): Promise<string> {
     const { scripts: _, ...manifest } = readManifest(root); // `prepare` needs the sources
     await writeFile(join(copy, 'package.json'), JSON.stringify(manifest));
     execSync('npm pack --silent', { cwd: copy, stdio: 'pipe' });
-    const file = `k8sop-${manifest.version}.tgz`;
+    const file = `${manifest.name?.replace('@k8sop/', 'k8sop-')}-${manifest.version}.tgz`;
     await copyFile(join(copy, file), join(folder, file));
     return file;
   } finally {

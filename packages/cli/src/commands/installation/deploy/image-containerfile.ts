@@ -66,7 +66,7 @@ const otherManagers = [
   [
     'pnpm',
     'pnpm-lock.yaml',
-    '"corepack pnpm install --frozen-lockfile", and "npm prune --omit=dev" with "corepack pnpm prune --prod"',
+    '"corepack pnpm install --frozen-lockfile", and "npm prune --omit=dev" with "corepack pnpm prune --prod"; if there is a pnpm-workspace.yaml, allow and COPY it too',
   ],
   [
     'Yarn',

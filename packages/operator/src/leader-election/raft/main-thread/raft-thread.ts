@@ -46,7 +46,7 @@ export interface RaftThreadListener {
 /** A bundler follows imports, not the names of workers' files. */
 function reasonOf({ message }: Error): string {
   if (!/^Cannot find module .*raft-thread-entry/.test(message)) return message;
-  return 'its file is not in this bundle; leave k8sop out of the bundle, as with --external:k8sop of esbuild, and install it alongside';
+  return 'its file is not in this bundle; leave k8sop out of the bundle, as with --external:k8sop or "--external:@k8sop/*" of esbuild, and install it alongside';
 }
 
 type WithoutNumber<T> = T extends { readonly request: number } ? Omit<T, 'request'> : never;

@@ -2,7 +2,7 @@
 import { globSync } from 'node:fs';
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mustRun } from '../../packages/cli/test/empty-project.ts';
+import { mustRun } from '../../cli/test/empty-project.ts';
 
 /** `workdir` stands for the stage's working directory. */
 export async function runImageSteps(project: string, workdir: string): Promise<void> {
