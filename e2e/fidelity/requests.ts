@@ -168,6 +168,56 @@ const pods = [
   ),
 ];
 
+const quota = (spec: object): ApiRequest =>
+  dryRun(`quota: ${JSON.stringify(spec)}`, `${core}/resourcequotas`, named('q', { spec }));
+const scopes = [
+  'Terminating',
+  'NotTerminating',
+  'BestEffort',
+  'NotBestEffort',
+  'PriorityClass',
+  'CrossNamespacePodAffinity',
+  'VolumeAttributesClass',
+  'Unknown',
+];
+const scoped = ['pods', 'limits.cpu', 'requests.ephemeral-storage', 'requests.storage', 'hugepages-2Mi', 'count/pods'];
+const [cpu, storage] = [String(10 / 3), '0.3333Gi'];
+const accessModes = ['ReadWriteOnce'];
+const claim = { spec: { accessModes, resources: { requests: { storage }, limits: { storage } } } };
+
+const quotas = [
+  quota({ hard: { cpu, memory: storage, 'limits.cpu': '1e-4' } }),
+  ...scopes.flatMap((scope) => scoped.map((name) => quota({ hard: { [name]: '1' }, scopes: [scope] }))),
+  ...scopes.map((scopeName) =>
+    quota({ scopeSelector: { matchExpressions: [{ scopeName, operator: 'In', values: ['a'] }] } }),
+  ),
+  dryRun(
+    'LimitRange: rounding',
+    `${core}/limitranges`,
+    named('l', {
+      spec: { limits: [{ type: 'Container', max: { cpu }, min: { cpu: '100u' }, maxLimitRequestRatio: { cpu } }] },
+    }),
+  ),
+  dryRun(
+    'volume: rounding',
+    '/api/v1/persistentvolumes',
+    named('v', { spec: { accessModes, capacity: { storage }, csi: { driver: 'example.com', volumeHandle: 'v' } } }),
+  ),
+];
+
+const claims = [
+  dryRun('claim: rounding', `${core}/persistentvolumeclaims`, named('c', claim)),
+  dryRun(
+    'StatefulSet: rounding of a claim',
+    `${apps}/statefulsets`,
+    workload({ serviceName: 'web', volumeClaimTemplates: [named('c', claim)] }),
+  ),
+  pod('rounding of an ephemeral volume', { volumes: [{ name: 'v', ephemeral: { volumeClaimTemplate: claim } }] }),
+].map((request) => ({
+  ...request,
+  known: { field: /^warning$/, reason: 'only kube-apiserver warns of fractional bytes' },
+}));
+
 /** Strings on both sides of each format. */
 const formats: Readonly<Record<string, readonly string[]>> = {
   email: [
@@ -265,4 +315,12 @@ const customResources = [
   remove('custom resource: delete', `${widgets}/w`),
 ];
 
-export const requests: readonly ApiRequest[] = [...setUp, ...verbs, ...workloads, ...pods, ...customResources];
+export const requests: readonly ApiRequest[] = [
+  ...setUp,
+  ...verbs,
+  ...workloads,
+  ...pods,
+  ...quotas,
+  ...claims,
+  ...customResources,
+];

@@ -111,6 +111,13 @@ describe('a ResourceQuota', () => {
     expect((await create('c')).status).toBe(201);
   });
 
+  it('charges a claim in whole bytes', async () => {
+    const core = await within({ 'requests.storage': '1Gi' });
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '0.3333Gi' } } };
+    await client.create(`${core}/persistentvolumeclaims`, { metadata: { name: 'c' }, spec });
+    expect((await status(core)).used).toEqual({ 'requests.storage': '357878150' });
+  });
+
   it('of CPU requires a request from every container, and releases the usage of terminated pods', async () => {
     const core = await within({ 'requests.cpu': '1', pods: '5' });
     expect(message(await client.create(`${core}/pods`, pod()))).toBe(

@@ -5,6 +5,7 @@
  */
 import { parseQuantity, type QuantityValue } from '@k8sop/builders/quantity';
 import { isHugePages } from '../schema/builtin/resource-names.ts';
+import { roundUp } from '../schema/rules/quantity-sums.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../store/read-member.ts';
 import { type Amounts, amountsOf, hasPodResources, podTotals } from '../schema/builtin/pod/pod-totals.ts';
@@ -68,7 +69,7 @@ function addClaim(usage: Map<string, QuantityValue>, claim: KubeObject): void {
   const storageClass = annotated ?? textAt(spec, 'storageClassName');
   for (const prefix of ['', ...(storageClass === '' ? [] : [`${storageClass}${classSuffix}`])]) {
     usage.set(`${prefix}persistentvolumeclaims`, one);
-    if (storage !== undefined) usage.set(`${prefix}requests.storage`, storage);
+    if (storage !== undefined) usage.set(`${prefix}requests.storage`, roundUp(storage, 0)); // whole bytes
   }
 }
 

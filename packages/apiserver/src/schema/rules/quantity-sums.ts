@@ -13,14 +13,19 @@ export function isMultipleOf(whole: QuantityValue, part: QuantityValue): boolean
   return left % right === 0n;
 }
 
-/** Rounds a canonical quantity to the next thousandth, away from zero. Finer quantities end in `u` or `n`. */
+/** Rounds a canonical quantity to the next thousandth, away from zero. Finer quantities end in `u`, `n` or a negative exponent. */
 export function roundUpToThousandth(text: string): string {
-  const quantity = /[un]$/.test(text) ? parseQuantity(text) : undefined;
-  if (quantity === undefined) return text;
-  const divisor = 10n ** BigInt(-3 - quantity.exponent);
+  const quantity = /[un]$|e-/.test(text) ? parseQuantity(text) : undefined;
+  return quantity === undefined ? text : formatQuantity(roundUp(quantity, -3));
+}
+
+/** Rounds to a multiple of 10 to the power of `exponent`, away from zero. */
+export function roundUp(quantity: QuantityValue, exponent: number): QuantityValue {
+  if (quantity.exponent >= exponent) return quantity;
+  const divisor = 10n ** BigInt(exponent - quantity.exponent);
   const rest = quantity.amount % divisor;
   const away = rest === 0n ? 0n : rest < 0n ? -1n : 1n;
-  return formatQuantity({ ...quantity, amount: quantity.amount / divisor + away, exponent: -3 });
+  return { ...quantity, amount: quantity.amount / divisor + away, exponent };
 }
 
 function aligned(a: QuantityValue, b: QuantityValue): { left: bigint; right: bigint; exponent: number } {

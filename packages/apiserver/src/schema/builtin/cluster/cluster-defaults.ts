@@ -1,7 +1,8 @@
-/** Defaults of namespaces, nodes, limit ranges, priority classes and flow control. */
+/** Defaults of namespaces, nodes, quotas, limit ranges, priority classes and flow control. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
 import { changeEach, changeObject, type DefaultsByKind, fill, onSpec } from '../fill.ts';
+import { roundLists } from '../resource-lists.ts';
 
 function defaultNamespace(object: JsonObject): JsonObject {
   const metadata = objectAt(object, 'metadata');
@@ -28,8 +29,14 @@ function defaultNode(node: JsonObject): JsonObject {
   );
 }
 
+function defaultQuota(quota: JsonObject): JsonObject {
+  const rounded = changeObject(quota, 'spec', (spec) => roundLists(spec, 'hard'));
+  return changeObject(rounded, 'status', (status) => roundLists(status, 'hard', 'used'));
+}
+
 /** A container's default limit defaults to `max`, and its default request to the default limit or `min`. */
-function defaultLimit(limit: JsonObject): JsonObject {
+function defaultLimit(given: JsonObject): JsonObject {
+  const limit = roundLists(given, 'max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio');
   if (limit['type'] !== 'Container') return limit;
   const limits = fill(objectAt(limit, 'default'), objectAt(limit, 'max'));
   const requests = fill(fill(objectAt(limit, 'defaultRequest'), limits), objectAt(limit, 'min'));
@@ -58,6 +65,7 @@ export const clusterDefaults: DefaultsByKind = {
   Namespace: defaultNamespace,
   Node: defaultNode,
   Secret: (object) => fill(object, { type: 'Opaque' }),
+  ResourceQuota: defaultQuota,
   LimitRange: onSpec((spec) => changeEach(spec, 'limits', defaultLimit)),
   'scheduling.k8s.io/PriorityClass': (object) => fill(object, { preemptionPolicy: 'PreemptLowerPriority' }),
   'flowcontrol.apiserver.k8s.io/FlowSchema': onSpec(defaultFlowSchema),

@@ -8,7 +8,7 @@ import type { RulesByKind } from '../../rules/kind-rules.ts';
 import type { Place } from '../../rules/place.ts';
 import { amounts, compareAmounts, quantityOf } from '../../rules/quantity-checks.ts';
 import { qualified } from '../../rules/text-checks.ts';
-import { amountOf } from '../pod/resource-rules.ts';
+import { plainAmountOf } from '../pod/resource-rules.ts';
 import {
   anyResourceName,
   containerResourceName,
@@ -17,7 +17,7 @@ import {
   quotaResourceName,
 } from '../resource-names.ts';
 
-const quotaAmounts = amounts(quotaResourceName, amountOf);
+const quotaAmounts = amounts(quotaResourceName, plainAmountOf);
 
 // --- scopes -------------------------------------------------------------------------------------------------------
 
@@ -33,12 +33,12 @@ const podResources = new Set([
 
 /** Which standard resources can be counted within a scope. */
 const scopes: Readonly<Record<string, (resource: string) => boolean>> = {
-  Terminating: (name) => podResources.has(name) || name.endsWith('ephemeral-storage'),
-  NotTerminating: (name) => podResources.has(name) || name.endsWith('ephemeral-storage'),
+  Terminating: (name) => podResources.has(name),
+  NotTerminating: (name) => podResources.has(name),
   BestEffort: (name) => name === 'pods',
-  NotBestEffort: (name) => podResources.has(name) || name.endsWith('ephemeral-storage'),
-  PriorityClass: (name) => podResources.has(name) || name.endsWith('ephemeral-storage'),
-  CrossNamespacePodAffinity: (name) => podResources.has(name) || name.endsWith('ephemeral-storage'),
+  NotBestEffort: (name) => podResources.has(name),
+  PriorityClass: (name) => podResources.has(name),
+  CrossNamespacePodAffinity: (name) => podResources.has(name),
   VolumeAttributesClass: (name) => name === 'persistentvolumeclaims' || name === 'requests.storage',
 };
 
@@ -47,11 +47,12 @@ const opposites = [
   ['Terminating', 'NotTerminating'],
 ] as const;
 
+const scopesWithoutValues = new Set([...opposites.flat(), 'CrossNamespacePodAffinity']);
+
 function checkScopes(names: readonly string[], spec: JsonObject, at: Place, shown: JsonValue): void {
   const resources = Object.keys(objectAt(spec, 'hard')).filter(isQuotaResource);
   for (const name of names) {
     const covers = Object.hasOwn(scopes, name) ? scopes[name] : undefined;
-    if (covers === undefined) at.invalid(shown, 'unsupported scope');
     for (const resource of resources) {
       if (covers?.(resource) === false) at.invalid(shown, 'unsupported scope applied to resource');
     }
@@ -63,7 +64,10 @@ function checkScopes(names: readonly string[], spec: JsonObject, at: Place, show
 
 const scopeList: ObjectCheck = (spec, at) => {
   const { scopes: list } = spec;
-  if (Array.isArray(list)) checkScopes(list.map(String), spec, at.field('scopes'), list);
+  if (!Array.isArray(list)) return;
+  const names = list.map(String);
+  for (const name of names) if (!Object.hasOwn(scopes, name)) at.field('scopes').invalid(list, 'unsupported scope');
+  checkScopes(names, spec, at.field('scopes'), list);
 };
 
 /** core/v1 ScopeSelector */
@@ -77,9 +81,11 @@ const scopeSelector: ObjectCheck = (spec, at) => {
     spec['scopeSelector'] ?? null,
   );
   for (const expression of expressions) {
+    const name = textAt(expression, 'scopeName');
+    if (!Object.hasOwn(scopes, name)) place.field('scopeName').invalid(name, 'unsupported scope');
     const operator = textAt(expression, 'operator');
     const hasValues = !isEmpty(expression['values']);
-    if (textAt(expression, 'scopeName') !== 'PriorityClass' && operator !== 'Exists') {
+    if (scopesWithoutValues.has(name) && operator !== 'Exists') {
       const detail =
         "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
       place.field('operator').invalid(operator, detail);

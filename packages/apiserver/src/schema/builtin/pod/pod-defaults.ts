@@ -1,8 +1,8 @@
 /** Defaults of pods, pod templates, containers, probes and volumes. */
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
-import { roundUpToThousandth } from '../../rules/quantity-sums.ts';
 import { changeAt, changeEach, changeObject, type DefaultsByKind, fill } from '../fill.ts';
+import { roundResources } from '../resource-lists.ts';
 import { isHugePages } from '../resource-names.ts';
 import { containerTotals, isPodResource, toJson } from './pod-totals.ts';
 import { pullPolicy } from './pull-policy.ts';
@@ -70,23 +70,11 @@ function defaultContainer(container: JsonObject): JsonObject {
     ),
   );
   for (const probe of ['livenessProbe', 'readinessProbe', 'startupProbe']) out = changeObject(out, probe, defaultProbe);
-  out = changeObject(out, 'resources', (resources) =>
-    ['limits', 'requests'].reduce((lists, name) => changeObject(lists, name, inThousandths), resources),
-  );
+  out = roundResources(out);
   out = changeObject(out, 'lifecycle', (lifecycle) =>
     ['postStart', 'preStop'].reduce((hooks, name) => changeObject(hooks, name, defaultHandler), lifecycle),
   );
   return withoutDisabledFields(out);
-}
-
-/** Rounds quantities up to milli units. */
-function inThousandths(amounts: JsonObject): JsonObject {
-  let out = amounts;
-  for (const [name, amount] of Object.entries(amounts)) {
-    const rounded = typeof amount === 'string' ? roundUpToThousandth(amount) : amount;
-    if (rounded !== amount) out = { ...out, [name]: rounded };
-  }
-  return out;
 }
 
 /** Kubernetes 1.36 drops the fields of features that are off by default, without a warning. */
@@ -150,7 +138,7 @@ function defaultVolume(volume: JsonObject): JsonObject {
   out = changeObject(out, 'projected', (projected) => changeEach(projected, 'sources', defaultProjection));
   return changeObject(defaultDisk(out), 'ephemeral', (ephemeral) =>
     changeObject(ephemeral, 'volumeClaimTemplate', (template) =>
-      changeObject(template, 'spec', (spec) => fill(spec, { volumeMode: 'Filesystem' })),
+      changeObject(template, 'spec', (spec) => fill(roundResources(spec), { volumeMode: 'Filesystem' })),
     ),
   );
 }

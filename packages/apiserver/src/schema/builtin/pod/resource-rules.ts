@@ -13,10 +13,17 @@ import type { PodFacts } from './pod-facts.ts';
 import { containerTotals, isPodResource } from './pod-totals.ts';
 
 /** An amount of the named resource: not negative, and an integer for counts and extended resources. */
-export function amountOf(name: string): Check {
+export function plainAmountOf(name: string): Check {
   return (value, at) => {
     nonNegativeQuantity(value, at);
     if (isCountedInWholes(name) && !isWhole(value)) at.invalid(value, 'must be an integer');
+  };
+}
+
+/** Like `plainAmountOf`, and huge pages must be whole pages. */
+export function amountOf(name: string): Check {
+  return (value, at) => {
+    plainAmountOf(name)(value, at);
     if (isHugePages(name) && !isMultipleOfPage(name, value)) {
       at.invalid(value, `${textOf(value)} is not positive integer multiple of ${name}`);
     }

@@ -1,8 +1,9 @@
 /** Defaults of PVCs, PVs, storage classes and CSI drivers. */
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
-import { type DefaultsByKind, fill, onSpec } from '../fill.ts';
+import { changeObject, type DefaultsByKind, fill, onSpec } from '../fill.ts';
 import { defaultDisk } from '../pod/pod-defaults.ts';
+import { roundLists, roundResources } from '../resource-lists.ts';
 
 /** The initial phase. */
 export function withPhase(object: JsonObject): JsonObject {
@@ -26,15 +27,21 @@ function matchDataSources(spec: JsonObject): JsonObject {
   return { ...spec, dataSource: reference };
 }
 
+function defaultClaim(claim: JsonObject): JsonObject {
+  const filled = changeObject(claim, 'spec', (spec) =>
+    fill(roundResources(matchDataSources(spec)), { volumeMode: 'Filesystem' }),
+  );
+  return changeObject(withPhase(filled), 'status', (status) => roundLists(status, 'capacity', 'allocatedResources'));
+}
+
+function defaultVolumeSpec(spec: JsonObject): JsonObject {
+  const rounded = roundLists(defaultDisk(spec), 'capacity');
+  return fill(rounded, { persistentVolumeReclaimPolicy: 'Retain', volumeMode: 'Filesystem' });
+}
+
 export const storageDefaults: DefaultsByKind = {
-  PersistentVolumeClaim: (claim) =>
-    withPhase(onSpec((spec) => fill(matchDataSources(spec), { volumeMode: 'Filesystem' }))(claim)),
-  PersistentVolume: (volume) =>
-    withPhase(
-      onSpec((spec) => fill(defaultDisk(spec), { persistentVolumeReclaimPolicy: 'Retain', volumeMode: 'Filesystem' }))(
-        volume,
-      ),
-    ),
+  PersistentVolumeClaim: defaultClaim,
+  PersistentVolume: (volume) => withPhase(changeObject(volume, 'spec', defaultVolumeSpec)),
   'storage.k8s.io/StorageClass': (object) => fill(object, { reclaimPolicy: 'Delete', volumeBindingMode: 'Immediate' }),
   'storage.k8s.io/CSIDriver': onSpec((spec) =>
     fill(spec, {

@@ -3,6 +3,7 @@ import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt } from '../../../store/read-member.ts';
 import { changeAt, changeEach, changeObject, type DefaultsByKind, fill, onSpec } from '../fill.ts';
 import { defaultTemplate } from '../pod/pod-defaults.ts';
+import { roundResources } from '../resource-lists.ts';
 import { withPhase } from '../storage/storage-defaults.ts';
 
 function defaultDeployment(spec: JsonObject): JsonObject {
@@ -41,7 +42,7 @@ function defaultStatefulSet(spec: JsonObject): JsonObject {
   return changeEach(out, 'volumeClaimTemplates', (claim) =>
     withPhase({
       ...fill(claim, { kind: 'PersistentVolumeClaim', apiVersion: 'v1' }),
-      spec: fill(objectAt(claim, 'spec'), { volumeMode: 'Filesystem' }),
+      spec: fill(roundResources(objectAt(claim, 'spec')), { volumeMode: 'Filesystem' }),
     }),
   );
 }
