@@ -10,14 +10,14 @@ import { entryKey } from './key-codec.ts';
 
 const headerBytes = 13;
 
+/** The value comes from Node's buffer pool, and each of its bytes is overwritten. */
 export function encodeEntry(entry: Entry, key: Uint8Array): Uint8Array {
-  const value = new Uint8Array(headerBytes + entry.data.byteLength);
-  const view = new DataView(value.buffer);
+  const value = Buffer.allocUnsafe(headerBytes + entry.data.byteLength);
   value[4] = entryTypeCode(entry.type);
-  view.setUint32(5, Math.floor(entry.term / 2 ** 32));
-  view.setUint32(9, entry.term >>> 0);
+  value.writeUInt32BE(Math.floor(entry.term / 2 ** 32), 5);
+  value.writeUInt32BE(entry.term >>> 0, 9);
   value.set(entry.data, headerBytes);
-  view.setUint32(0, crc32(value.subarray(4), crc32(key)));
+  value.writeUInt32BE(crc32(value.subarray(4), crc32(key)), 0);
   return value;
 }
 

@@ -10,11 +10,10 @@ export const generationKey: Uint8Array = Uint8Array.of(0x67); // 'g'
 
 /** 9 bytes; compares bytewise as the index compares. */
 export function entryKey(index: LogIndex): Uint8Array {
-  const key = new Uint8Array(9);
-  const view = new DataView(key.buffer);
+  const key = Buffer.allocUnsafe(9); // from Node's buffer pool
   key[0] = entryPrefix;
-  view.setUint32(1, Math.floor(index / 2 ** 32));
-  view.setUint32(5, index >>> 0);
+  key.writeUInt32BE(Math.floor(index / 2 ** 32), 1);
+  key.writeUInt32BE(index >>> 0, 5);
   return key;
 }
 

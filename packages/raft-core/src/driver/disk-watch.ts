@@ -1,4 +1,4 @@
-/** Whether a node's disk is full or slow. */
+/** Whether a node's disk is busy, full or slow. */
 
 /** A write is slow after one second. One is reported per minute at most. */
 const slowWrites = { afterMs: 1_000, everyMs: 60_000 } as const;
@@ -9,6 +9,10 @@ export class DiskWatch {
   /** Since when the current storage part counts as pending; undefined without one. */
   #sinceMs: number | undefined;
   #reportedAtMs = Number.NEGATIVE_INFINITY;
+
+  get isWriting(): boolean {
+    return this.#sinceMs !== undefined;
+  }
 
   partBegan(nowMs: number): void {
     this.#sinceMs = nowMs;

@@ -31,6 +31,7 @@ import { OwnCluster } from './own-cluster.ts';
 import { persist, storagePart, type RetryOptions } from './persist-effects.ts';
 import { PeerAdmission } from './peer-admission.ts';
 import type { ProposalTracker } from './proposal-tracker.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { SnapshotWork } from './snapshot-work.ts';
 import { MemberProtocols } from './member-protocols.ts';
@@ -62,6 +63,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
   readonly #limits: DriverLimits;
   readonly #changes = new ChangeTracker();
   readonly #disk = new DiskWatch();
+  readonly #readAhead = new ReadAhead(this);
   readonly #applyLoop: ApplyLoop;
   readonly #admission: PeerAdmission;
   readonly #background: BackgroundWork;
@@ -185,11 +187,12 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
 
   /**
    * A caller's event: rejections are thrown to the caller. Effects are drained soon, so that calls of one turn share a
-   * batch.
+   * batch. A proposal cannot be stored before the write in progress has ended, so it waits for that, a message or a tick. All
+   * proposals that wait then share one append.
    */
   request(event: RaftEvent): void {
     this.#step(event);
-    this.#schedule();
+    if (event.type !== 'propose' || !this.#disk.isWriting) this.#schedule();
   }
 
   /** The node's own event: effects are drained now. */
@@ -282,6 +285,7 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
       this.proposals.leadershipLost(this.options.clock.nowMs() + this.#limits.outcomeWaitMs);
       this.reads.leadershipLost(leaderId);
       this.snapshots.leadershipLost();
+      this.#readAhead.leadershipLost();
     }
     this.#ledTerm = leads ? term : 0;
     this.peers.follow(this.core.configuration, leaderId);
@@ -360,14 +364,10 @@ export class EffectsLoop implements DriverLoop, AsyncDisposable {
    * them again.
    */
   async #load({ peer, from, maxBytes }: EntryRequest): Promise<void> {
-    const { store } = this.options;
     const { term } = this.core;
     let entries: readonly Entry[] = [];
     try {
-      const first = await store.read({ from, to: from, maxBytes }, this.wait());
-      const to = Math.min(this.core.status().durableIndex, from + 1024);
-      const rest = to > from ? await store.read({ from: from + 1, to, maxBytes }, this.wait()) : [];
-      entries = [...first, ...rest];
+      entries = await this.#readAhead.read({ peer, from, maxBytes });
     } catch (error) {
       if (!isRaftError(error, 'STORAGE_OUT_OF_RANGE')) this.#fail(error);
     }

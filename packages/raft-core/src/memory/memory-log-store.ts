@@ -3,7 +3,7 @@
  *
  * Nothing survives the process, so a real node that uses it generates a new uuid per start.
  */
-import { entriesSizeBytes, type Entry } from '../entry.ts';
+import type { Entry } from '../entry.ts';
 import { RaftError } from '../errors.ts';
 import { emptyHardState, type HardState } from '../hard-state.ts';
 import type { LogIndex } from '../ids.ts';
@@ -100,8 +100,13 @@ export class MemoryLogStore implements LogStore {
       throw new RaftError('STORAGE_OUT_OF_RANGE', `entry ${from} is outside ${firstIndex}..${this.#lastIndex}`);
     }
     const found = entries.slice(from - firstIndex, Math.min(to, this.#lastIndex) - firstIndex + 1);
-    let count = 1;
-    while (count < found.length && entriesSizeBytes(found.slice(0, count + 1)) <= maxBytes) count += 1;
+    let count = 0;
+    let sizeBytes = 0;
+    for (const { data } of found) {
+      sizeBytes += data.byteLength;
+      if (count > 0 && sizeBytes > maxBytes) break;
+      count += 1;
+    }
     return found.slice(0, count);
   }
 

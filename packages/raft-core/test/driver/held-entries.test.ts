@@ -42,6 +42,16 @@ it('a member catches up with one snapshot although the leader compacts during th
   expect(leader.sent('snapshot')).toHaveLength(1);
 });
 
+it('the leader reads the held entries as one block, and sends them within maxMessageBytes', async () => {
+  const leader = await slowTransfer({ maxMessageBytes: 8 });
+  const read = vi.spyOn(leader.disk, 'read');
+  leader.release('sendSnapshot');
+  await world.run(10);
+  expect(world.nodes.get(3)?.machine.commands).toHaveLength(80);
+  expect(leader.sent('append to 3').length).toBeGreaterThan(10);
+  expect(read).toHaveBeenCalledTimes(2); // the first entry, and the rest
+});
+
 it('the leader holds nothing for a member that has caught up and is partitioned again', async () => {
   const leader = await slowTransfer();
   leader.release('sendSnapshot');

@@ -35,7 +35,7 @@ describe('simulation of bare cores', () => {
 describe('simulation of drivers', () => {
   it('gives the same trace for the same seed, on every version of Node', async () => {
     expect(await traceHash(overDrivers, 7, 1000)).toBe(
-      '750e1930f6dd4db47d6e2bac5f4d5b3145edf079fb2c1ed4b6a6b665c08c90e0',
+      'f1a8868fe2c69a4fd570f48263482a5c5ea5eb326263a0b176dba91167879c3d',
     );
   });
 });
