@@ -1,5 +1,5 @@
 /**
- * Part of the bench `failover`: three etcd processes with timeouts near ours, as the peer to compare with. Only where `etcd` is
+ * Part of the benches `failover` and `commits`: three etcd processes, as the peer to compare with. Only where `etcd` is
  * installed.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
@@ -53,6 +53,16 @@ export class EtcdCluster implements AsyncDisposable {
     await cluster.#leader(members);
     opened.move();
     return cluster;
+  }
+
+  get processes(): readonly ChildProcess[] {
+    return this.#processes;
+  }
+
+  /** Where the leader serves clients. */
+  async leaderUrl(): Promise<string> {
+    const { member } = await this.#leader(members);
+    return `http://127.0.0.1:${this.#ports[member]}`;
   }
 
   /** Kills the leader, waits for the next, and starts the killed one again. @returns ms from the signal to the next leader. */
