@@ -109,7 +109,7 @@ afterAll(() => resources.disposeAsync());
 
 const apply = (manifest: KubeObject) => ctx.apply(manifest, { onImmutable: 'replace' });
 const read = ({ apiVersion, kind, metadata }: KubeObject) =>
-  ctx.get(kindOf(apiVersion, kind) as AnyKind, String(metadata.name), { from: 'server' });
+  ctx.get(kindOf(apiVersion, kind) as AnyKind, String(metadata.name), { from: 'live' });
 
 /** The scope of a CRD is immutable only once the CRD is established. */
 async function create(manifest: KubeObject): Promise<KubeObject> {
