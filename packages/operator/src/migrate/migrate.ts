@@ -154,7 +154,7 @@ async function oldReferences(
             name === owner.kind && apiVersion.startsWith(`${group}/`) && !current.has(apiVersion),
         );
         if (stale === undefined) continue;
-        const fix = `let the operator reconcile ${stale.name}, change the reference to ${owner.apiVersion}, or delete the child`;
+        const fix = `let the operator reconcile ${stale.name}, change the reference to ${owner.apiVersion}, or delete the child if its data may be lost`;
         const problem = `${kind.kind} ${keyOf(child)}: its owner reference has ${stale.apiVersion}; ${fix}`;
         references.push({ apiVersion: stale.apiVersion, problem });
       }
