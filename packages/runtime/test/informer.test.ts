@@ -278,7 +278,10 @@ describe('informer', () => {
     'soak %i: the cache converges and misses no event under random churn, closed watches and compactions',
     async (seed) => {
       const random = seededRandom(seed);
-      const { informer } = await watchConfigMaps();
+      const clock = new ManualClock();
+      await using manual = new SharedInformers({ client: cluster.client, metrics, clock });
+      const { informer } = manual.acquire({ kind: configMapKind, namespaces: ['default'], metadataOnly: false });
+      await informer.waitForSync({ signal });
       const pickName = (): string => `m-${Math.floor(random.next() * 20)}`;
       const actions: readonly (() => Promise<unknown> | number | void)[] = [
         ...Array.from({ length: 12 }, () => (): Promise<void> => write(pickName(), { at: String(random.next()) })),
@@ -290,16 +293,16 @@ describe('informer', () => {
       ];
       for (let round = 0; round < 400; round++) {
         await actions[Math.floor(random.next() * actions.length)]?.();
+        clock.advance(200);
       }
       await write('last');
-      await until(() => has(informer, 'last'));
+      while (!has(informer, 'last')) await pass(clock, 200); // the watch may be in a backoff
       const { items } = await cluster.client.listPage(configMapKind, { signal, namespace: 'default' });
       const describeAll = (objects: readonly ConfigMap[]): string[] =>
         objects.map(({ metadata, data }) => `${metadata.name}@${metadata.resourceVersion} ${data?.['at']}`).toSorted();
       expect(describeAll(informer.list())).toEqual(describeAll(items));
       expect(metrics.total('k8sop_watch_missed_events_total')).toBe(0);
     },
-    20_000, // the backoffs between closed watches add up
   );
 
   it('a forbidden namespace blocks no other, and syncs once it may be listed', async () => {

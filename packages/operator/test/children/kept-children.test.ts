@@ -9,14 +9,15 @@ import {
   Operator,
   Raw,
 } from '@k8sop/operator';
-import { type OperatorTest, testOperator } from '@k8sop/operator/testing';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
 import { ApiClient } from '../api-client.ts';
 import { Bundle, bundle, Gadget, manifestOf, specOf } from '../bundles.ts';
 import { freezeWatch } from './child-fixtures.ts';
+import { testOperator } from '../test-operator.ts';
 
-const options = { rights: 'manifests', within: '10s', definitions: [manifestOf(Namespace, 'away')] } as const;
+const options = { rights: 'manifests', definitions: [manifestOf(Namespace, 'away')] } as const;
 const patience = { timeout: 20_000 };
 const keep = { annotations: { 'k8sop.dev/keep': 'true' } };
 const away = { namespace: 'away' };

@@ -3,8 +3,9 @@ import { startApiServer } from '@k8sop/apiserver';
 import { Container, Deployment, type KubeObject, Selector } from '@k8sop/builders';
 import { ConfigMap, kindWithCrd } from '@k8sop/builders/kinds';
 import { Operator } from '@k8sop/operator';
-import { planUpdate, testOperator } from '@k8sop/operator/testing';
+import { planUpdate } from '@k8sop/operator/testing';
 import { describe, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 const service = { namespace: 'old', name: 'hooks' };
 const conversion = { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig: { service } } };

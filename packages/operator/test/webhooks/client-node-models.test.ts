@@ -1,9 +1,9 @@
 /** A mutator that copies from a model of `@kubernetes/client-node`. */
 import { NetworkPolicy } from '@k8sop/builders';
 import { Operator } from '@k8sop/operator';
-import { testOperator } from '@k8sop/operator/testing';
 import { Agent, request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
+import { testOperator } from '../test-operator.ts';
 
 it.each([
   { key: '_from', warning: expect.stringMatching(/mutate\(NetworkPolicy\).*_from.*dumpYaml/) },
