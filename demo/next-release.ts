@@ -24,7 +24,7 @@ await new Operator(WebApp)
     const pods = new Deployment(ctx.name).replicas(replicas).container(container);
     const deployment = await ctx.apply(pods);
     await ctx.apply(new Service(ctx.name).port(80, 80).selector({ app: ctx.name }));
-    await ctx.apply(NetworkPolicy.selecting(pods).allowIngress(new NetworkPolicyIngress().tcpPort(80)));
+    await ctx.apply(NetworkPolicy.selecting(pods).allowIngress(new NetworkPolicyIngress().fromAnywhere().tcpPort(80)));
     await ctx.setStatus({ image });
     await ctx.setCondition(Condition.readyAs(deployment));
   })

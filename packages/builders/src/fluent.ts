@@ -11,11 +11,16 @@ import { applyJsonPatch, type JsonPatchOperation } from './edit/json-patch.ts';
 import { type MergePatch, mergePatch } from './edit/merge-patch.ts';
 import { attempt, guardCalls, type GuardedCalls, refusal, show } from './guard-calls.ts';
 import { isObject } from './is-object.ts';
+import { type Limit, limitsOfPart, type PartsOf } from './limits/limit.ts';
+import { reportLostLimits } from './limits/strict.ts';
 import { type Optional, overlay } from './overlay.ts';
+import { plainCopy } from './plain-copy.ts';
 import { canonical } from './render/canonical.ts';
 
 /** A step replayed on the plain object; a new root may be returned. */
 type Edit<T> = (draft: T) => T | undefined;
+
+const revokesNothing = 'This object was not written, so an earlier one in the cluster still grants its access';
 
 /** The state of a builder. */
 export interface FluentState<T> {
@@ -29,6 +34,8 @@ export interface FluentState<T> {
   readonly lifted: boolean;
   /** Problems that only the call itself could see. */
   readonly problems: readonly Problem[];
+  /** The calls that should have narrowed the object, and may not have. */
+  readonly limits: readonly Limit<T>[];
 }
 
 /** Base of builders of `T`; `M` is the union of required calls that are still missing. */
@@ -57,9 +64,9 @@ export abstract class Fluent<T extends object, M extends string = never> {
   /** Not enumerable, so that a builder in a log line or a spread never shows content such as that of a Secret. */
   declare protected readonly state: FluentState<T>;
 
-  protected constructor(fields: Partial<T>) {
+  protected constructor(fields: Partial<T>, limits: readonly Limit<T>[] = []) {
     guardCalls(new.target);
-    const state: FluentState<T> = { fields, late: [], edits: [], lifted: false, problems: [] };
+    const state: FluentState<T> = { fields, late: [], edits: [], lifted: false, problems: [], limits };
     Object.defineProperty(this, 'state', { value: Object.freeze(state) });
     Object.freeze(this);
   }
@@ -112,7 +119,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
     if (!isObject(patch)) {
       throw refusal('.merge()', `${show(patch)} is not a partial object; write { field: value }`);
     }
-    const copy = attempt('.merge()', () => canonical(plainCopy(patch) as object));
+    const copy = attempt('.merge()', () => plainCopy(patch) as object);
     return this.change({ edits: [...this.state.edits, (draft) => mergePatch(draft, copy, this.apiType)] });
   }
 
@@ -120,7 +127,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
   patch(operations: readonly JsonPatchOperation[] | undefined): this {
     if (operations === undefined) return this;
     if (!Array.isArray(operations)) throw refusal('.patch()', `${show(operations)} is not a list of operations`);
-    const copy = attempt('.patch()', () => structuredClone(operations));
+    const copy = attempt('.patch()', () => plainCopy(operations));
     return this.change({ edits: [...this.state.edits, (draft) => applyJsonPatch(draft, copy) as T] });
   }
 
@@ -129,7 +136,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
    * @throws BuilderError listing every problem, ordered by path.
    */
   toJSON(): T {
-    const { edits, lifted } = this.state;
+    const { fields, edits, lifted, limits } = this.state;
     const problems: Problem[] = [...this.state.problems];
     const report: Report = (code, path, message) => void problems.push({ code, path, message });
     const nulls = lifted || edits.length > 0;
@@ -152,6 +159,9 @@ export abstract class Fluent<T extends object, M extends string = never> {
     } catch (error) {
       if (unreadable.length === 0) throw error; // the missing fields are reported, and the rest cannot be checked without them
     }
+    const lost = limits.filter((limit) => limit.isLost(read, fields));
+    if (lost.length > 0)
+      reportLostLimits(this.subject(object), lost, (message) => report('VALUE', '', `${message}. ${revokesNothing}`));
     if (problems.length === 0 && unreadable.length === 0) return object;
     const reported = new Set(problems.map(({ path }) => dotted(path)));
     problems.push(...unreadable.filter(({ path }) => !reported.has(dotted(path))));
@@ -185,12 +195,24 @@ export abstract class Fluent<T extends object, M extends string = never> {
     return this.change({ fields: overlay(this.state.fields, fields) });
   }
 
+  /** A copy whose `toJSON()` reports these limits if they are lost. */
+  protected withLimitChecks(limits: readonly Limit<T>[]): this {
+    return limits.length === 0 ? this : this.change({ limits: [...this.state.limits, ...limits] });
+  }
+
+  /** A copy that takes over the lost limits of `builder`, whose unchecked output `part` it holds. */
+  protected withLimitChecksOf<P extends object>(builder: { unchecked(): P }, part: P, partsOf: PartsOf<T, P>): this {
+    const { state } = builder as Fluent<P>;
+    if (state?.limits === undefined) return this; // a builder of an older copy of this package
+    return this.withLimitChecks(limitsOfPart(part, state.limits, partsOf, state.fields));
+  }
+
   /** A copy with another state. */
   protected change(state: Partial<FluentState<T>>): this {
     const { fields = this.state.fields, late = this.state.late, edits = this.state.edits } = state;
-    const { lifted = this.state.lifted, problems = this.state.problems } = state;
+    const { lifted = this.state.lifted, problems = this.state.problems, limits = this.state.limits } = state;
     const copy = Object.create(Object.getPrototypeOf(this) as object) as this;
-    Object.defineProperty(copy, 'state', { value: Object.freeze({ fields, late, edits, lifted, problems }) });
+    Object.defineProperty(copy, 'state', { value: Object.freeze({ fields, late, edits, lifted, problems, limits }) });
     return Object.freeze(copy);
   }
 
@@ -198,7 +220,7 @@ export abstract class Fluent<T extends object, M extends string = never> {
   protected lift(object: T): this {
     if (!isObject(object))
       throw refusal('from()', `${show(object)} is not an object; pass a manifest as a plain object`);
-    return this.change({ fields: structuredClone(object), lifted: true });
+    return this.change({ fields: structuredClone(canonical(object)), lifted: true });
   }
 
   /** Throws for values of a wrong type in typed calls. Values derived from them would only repeat the error. */
@@ -232,12 +254,6 @@ export abstract class Fluent<T extends object, M extends string = never> {
 function mustBeFunction(value: unknown, call: string): void {
   if (typeof value !== 'function')
     throw refusal(call, `${show(value)} is not a function; pass one that takes the builder`);
-}
-
-/** @throws TypeError for cycles, functions and bigints, which JSON doesn't have. */
-function plainCopy<T>(value: T): T {
-  JSON.stringify(value);
-  return structuredClone(value);
 }
 
 function isTypeProblem({ code }: Problem): boolean {

@@ -17,10 +17,11 @@ type Method = (this: unknown, ...args: unknown[]) => unknown;
  * The methods of a class that differ from the default, which is a no-op when all arguments are `undefined`.
  *
  * - `2` or `3`: the call needs that many leading arguments, and is a no-op when any of them is `undefined`.
- * - `0`: the call takes only options, and always runs.
+ * - `0`: the call always runs, because it takes only options, or records that its value is missing.
+ * - `'pair'`: the call needs two arguments, and also runs when they are `undefined`.
  * - `'unguarded'`: the method is not wrapped, and neither are its overrides. Helpers named `with…` are never wrapped.
  */
-export type GuardedCalls = Readonly<Record<string, 0 | 2 | 3 | 'unguarded'>>;
+export type GuardedCalls = Readonly<Record<string, 0 | 2 | 3 | 'pair' | 'unguarded'>>;
 
 interface BuilderClass {
   readonly prototype: object;
@@ -51,7 +52,8 @@ export function guardCalls(target: BuilderClass): GuardedCalls {
   return rules;
 }
 
-function guard(method: Method, name: string, needed: number): Method {
+function guard(method: Method, name: string, rule: number | 'pair'): Method {
+  const needed = rule === 'pair' ? 2 : rule;
   const guarded: Method = function guarded(this: unknown, ...args) {
     const wrong = args.indexOf(null);
     if (wrong >= 0) throw refusal(`.${name}()`, `argument ${wrong + 1} is null; pass a value, or omit the call`);
@@ -61,7 +63,7 @@ function guard(method: Method, name: string, needed: number): Method {
       throw refusal(`.${name}()`, `argument ${args.length + 1} is missing; pass a value, or omit the call`);
     }
     const isSet = needed === 1 ? args.length === 0 || args.some(isDefined) : args.slice(0, needed).every(isDefined);
-    if (!isSet) return this;
+    if (!isSet && rule !== 'pair') return this;
     try {
       return method.apply(this, args);
     } catch (error) {

@@ -2,3 +2,8 @@
 export { isObject } from './is-object.ts';
 export { conversionAdvice, modelRenamesKeys, renamedKeysIn } from './kinds/renamed-keys.ts';
 export { groupOf, resourceName } from './syntax/api-group.ts';
+export type { Limit } from './limits/limit.ts';
+export { labelLimits } from './limits/selector-limits.ts';
+export { type LostLimit, reportLostLimits, resetStrict, strict, warnOnce } from './limits/strict.ts';
+export { canonical } from './render/canonical.ts';
+export { selectorOf } from './meta/selector.ts';

@@ -4,6 +4,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { strict } from '../src/limits/strict.ts';
+import { captureWarnings } from './process-warnings.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type KubeObject, manifests, type ManifestsInput, toYamlDocuments } from '@k8sop/builders';
 import type { KindWithCrd } from '@k8sop/builders/kinds';
@@ -108,6 +110,37 @@ describe('k8sop-manifests import', () => {
     for (let depth = 0; depth < 60; depth++) spec = { properties: spec, type: 'object' };
     const { out } = await run('import', JSON.stringify({ ...custom, spec }));
     expect(await objectsOf(out)).toEqual([{ ...custom, spec }]);
+  });
+
+  it('prints code that passes strict() for objects that allow everything', async () => {
+    const metadata = { name: 'open' };
+    const ports = [{ port: 80 }];
+    const rules = [[], ['']].map((resourceNames) => ({
+      apiGroups: [''],
+      resources: ['pods'],
+      verbs: ['list'],
+      resourceNames,
+    }));
+    const spec = {
+      podSelector: {},
+      ingress: [{ ports }, { from: [] }],
+      egress: [{}, { ports: [{ protocol: 'UDP' }] }],
+    };
+    const items = [
+      { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec },
+      { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', metadata, rules },
+      {
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata,
+        spec: { type: 'LoadBalancer', ports, loadBalancerSourceRanges: [] },
+      },
+    ];
+    const warnings = captureWarnings();
+    const { out } = await run('import', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    strict();
+    expect((await objectsOf(out)).toSorted(byName)).toEqual(items);
+    expect(warnings).toEqual([]);
   });
 
   it('keeps an unknown field and reports it', async () => {

@@ -7,6 +7,7 @@ import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { ClusterManifest, nameOf, type Named } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
+import { selectorLimits } from '../limits/selector-limits.ts';
 
 /** A validating or mutating binding. */
 export interface PolicyBindingObject extends KubeObject {
@@ -16,7 +17,7 @@ export interface PolicyBindingObject extends KubeObject {
 /** Base of builders of bindings. */
 export abstract class AdmissionPolicyBinding<T extends PolicyBindingObject> extends ClusterManifest<T> {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = {};
+  protected static override readonly guardedCalls: GuardedCalls = { namespaceSelector: 0 };
 
   protected constructor(name: string, policy: Named | undefined) {
     super(name, policy === undefined ? {} : { spec: { policyName: nameOf(policy) } });
@@ -24,8 +25,12 @@ export abstract class AdmissionPolicyBinding<T extends PolicyBindingObject> exte
 
   /** Applies the policy only in namespaces with these labels. */
   namespaceSelector(selector: SelectorLike | undefined): this {
-    if (selector === undefined) return this;
-    return this.withSpec({ matchResources: { namespaceSelector: selectorOf(selector) } } as never);
+    const namespaceSelector = selectorOf(selector);
+    const call = { name: '.namespaceSelector()', none: 'To match nothing, omit the binding' };
+    const next = selector === undefined ? this : this.withSpec({ matchResources: { namespaceSelector } } as never);
+    return next.withLimitChecks(
+      selectorLimits(call, selector, namespaceSelector, ({ spec }) => spec?.matchResources?.namespaceSelector),
+    );
   }
 
   /** Passes an object as `params`; while that object is absent, requests are denied unless `missing` is `'Allow'`. */

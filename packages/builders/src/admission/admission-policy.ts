@@ -18,6 +18,7 @@ import {
   type AdmissionRuleOptions,
   checkAdmissionRule,
 } from './admission-rule.ts';
+import { selectorLimits } from '../limits/selector-limits.ts';
 
 /** A validating or mutating policy. */
 export interface AdmissionPolicyObject extends KubeObject {
@@ -33,7 +34,7 @@ export interface AdmissionPolicyObject extends KubeObject {
 /** Base of builders of policies. CEL sees `object`, `oldObject`, `request`, `params`, `namespaceObject` and `variables`. */
 export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends ClusterManifest<T> {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = {};
+  protected static override readonly guardedCalls: GuardedCalls = { namespaceSelector: 0 };
 
   /** Matches these operations on resources of an API group; `''` is the core group, `'*'` all. */
   rule(
@@ -51,10 +52,15 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
 
   /** Matches only objects in namespaces with these labels. */
   namespaceSelector(selector: SelectorLike | undefined): this {
-    if (selector === undefined) return this;
-    return this.withPolicy({
-      matchConstraints: { ...this.policy.matchConstraints, namespaceSelector: selectorOf(selector) },
-    });
+    const namespaceSelector = selectorOf(selector);
+    const call = { name: '.namespaceSelector()', none: 'To match nothing, omit the policy' };
+    const next =
+      namespaceSelector === undefined
+        ? this
+        : this.withPolicy({ matchConstraints: { ...this.policy.matchConstraints, namespaceSelector } });
+    return next.withLimitChecks(
+      selectorLimits(call, selector, namespaceSelector, ({ spec }) => spec?.matchConstraints?.namespaceSelector),
+    );
   }
 
   /** Adds a CEL condition; all must hold for the policy to apply. */

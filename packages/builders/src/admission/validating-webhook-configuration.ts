@@ -36,7 +36,10 @@ export class ValidatingWebhookConfiguration extends ClusterManifest<V1Validating
 
   /** Adds a webhook. */
   webhook(webhook: Webhook | undefined): this {
-    return this.with({ webhooks: appended(this.state.fields.webhooks, webhook?.unchecked()) });
+    if (webhook === undefined) return this;
+    const added = webhook.unchecked();
+    const next = this.with({ webhooks: appended(this.state.fields.webhooks, added) });
+    return next.withLimitChecksOf(webhook, added, ({ webhooks }) => webhooks);
   }
 
   protected override check(object: V1ValidatingWebhookConfiguration, report: Report): void {

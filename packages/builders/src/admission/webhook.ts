@@ -17,6 +17,7 @@ import {
   type AdmissionRuleOptions,
   checkAdmissionRule,
 } from './admission-rule.ts';
+import { selectorLimits } from '../limits/selector-limits.ts';
 
 /** Where a service listens. */
 export interface WebhookServiceOptions {
@@ -36,7 +37,7 @@ export interface WebhookServiceOptions {
  */
 export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = {};
+  protected static override readonly guardedCalls: GuardedCalls = { namespaceSelector: 0, objectSelector: 0 };
 
   constructor(name: string) {
     super({ name });
@@ -90,12 +91,20 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
 
   /** Matches only objects in namespaces with these labels. */
   namespaceSelector(selector: SelectorLike | undefined): this {
-    return this.with({ namespaceSelector: selectorOf(selector) });
+    const namespaceSelector = selectorOf(selector);
+    const call = { name: '.namespaceSelector()', none: 'To match nothing, omit the webhook' };
+    return this.with({ namespaceSelector }).withLimitChecks(
+      selectorLimits(call, selector, namespaceSelector, (webhook) => webhook.namespaceSelector),
+    );
   }
 
   /** Matches only objects with these labels. */
   objectSelector(selector: SelectorLike | undefined): this {
-    return this.with({ objectSelector: selectorOf(selector) });
+    const objectSelector = selectorOf(selector);
+    const call = { name: '.objectSelector()', none: 'To match nothing, omit the webhook' };
+    return this.with({ objectSelector }).withLimitChecks(
+      selectorLimits(call, selector, objectSelector, (webhook) => webhook.objectSelector),
+    );
   }
 
   /** Adds a CEL condition over `object`, `oldObject` and `request`; all must hold for the webhook to be called. */

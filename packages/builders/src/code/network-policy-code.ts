@@ -23,15 +23,20 @@ type Rule = V1NetworkPolicyIngressRule & V1NetworkPolicyEgressRule;
 function withRules(code: Expression, direction: 'Ingress' | 'Egress', rules: readonly Rule[] | undefined): Expression {
   if (rules?.length === 0) return code.callIf(true, `denyAll${direction}`);
   if (rules?.length === 1 && Object.keys(rules[0] ?? {}).length === 0) return code.callIf(true, `allowAll${direction}`);
-  return code.callEach(rules, `allow${direction}`, (rule) => [ruleCode(`NetworkPolicy${direction}`, rule)]);
+  return code.callEach(rules, `allow${direction}`, (rule) => [ruleCode(direction, rule)]);
 }
 
-function ruleCode(target: string, { from, to, ports = [] }: Rule): Expression {
-  const start = ports.reduce((code, { protocol, port, endPort }) => {
-    return code.call(protocol === undefined ? 'port' : `${protocol.toLowerCase()}Port`, port, filled({ endPort }));
-  }, new Expression(target));
-  const method = from === undefined ? 'to' : 'from';
-  return (from ?? to ?? []).reduce((code, peer) => withPeer(code, method, peer), start);
+function ruleCode(direction: 'Ingress' | 'Egress', { from, to, ports = [] }: Rule): Expression {
+  const start = ports.reduce(
+    (code, { protocol, port, endPort }) => {
+      return code.call(protocol === undefined ? 'port' : `${protocol.toLowerCase()}Port`, port, filled({ endPort }));
+    },
+    new Expression(`NetworkPolicy${direction}`),
+  );
+  const method = direction === 'Ingress' ? 'from' : 'to';
+  const peers = from ?? to ?? [];
+  if (peers.length === 0) return start.callIf(true, `${method}Anywhere`);
+  return peers.reduce((code, peer) => withPeer(code, method, peer), start);
 }
 
 function withPeer(code: Expression, method: string, peer: V1NetworkPolicyPeer): Expression {

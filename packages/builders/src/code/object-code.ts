@@ -258,10 +258,12 @@ function roleCode(object: KubeObject & V1ClusterRole): Expression {
 }
 
 function ruleCode(rule: V1PolicyRule): Expression {
+  // `.resourceNames()` reports a list that limits nothing, so such a list becomes an edit.
+  const isLimited = Boolean(rule.resourceNames?.length) && rule.resourceNames?.includes('') === false;
   const code = new Expression('PolicyRule')
     .call('apiGroups', rule.apiGroups)
     .call('resources', rule.resources)
-    .call('resourceNames', rule.resourceNames)
+    .call('resourceNames', isLimited ? rule.resourceNames : undefined)
     .call('nonResourceUrls', rule.nonResourceURLs)
     .call('verbs', rule.verbs);
   return exact(code, rule);

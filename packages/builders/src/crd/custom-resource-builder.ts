@@ -6,6 +6,7 @@ import type { Report } from '../builder-error.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { Kind, KubeObject } from '../kinds/kind.ts';
 import { NamespacedManifest, type SpecOf } from '../manifest.ts';
+import { plainCopy } from '../plain-copy.ts';
 
 export abstract class CustomResourceBuilder<T extends KubeObject, M extends string = never> extends NamespacedManifest<
   T,
@@ -16,7 +17,7 @@ export abstract class CustomResourceBuilder<T extends KubeObject, M extends stri
 
   /** Sets the whole spec. A later call replaces it. */
   spec(spec: SpecOf<T>): CustomResourceBuilder<T, Exclude<M, '.spec()'>> {
-    const fields = { spec: structuredClone(spec) } as unknown as Partial<T>;
+    const fields = { spec: plainCopy(spec) } as unknown as Partial<T>;
     return this.with(fields) as unknown as CustomResourceBuilder<T, Exclude<M, '.spec()'>>;
   }
 

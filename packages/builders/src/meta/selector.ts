@@ -2,8 +2,9 @@
 import type { V1LabelSelector, V1LabelSelectorRequirement } from '../gen/meta/v1.ts';
 import { attempt, guardCalls, type GuardedCalls, listOf } from '../guard-calls.ts';
 import { hasMethod } from '../has-method.ts';
+import { type MissingLabel, missingLabelsOf, noteMissingLabels } from '../limits/missing-labels.ts';
 import { canonical } from '../render/canonical.ts';
-import { recordOf, type StringEntries } from './string-map.ts';
+import { recordOf, type StringEntries, type StringMap } from './string-map.ts';
 
 /** Operators of label selectors. `In` and `NotIn` need values, the others have none. */
 export type SelectorOperator = 'In' | 'NotIn' | 'Exists' | 'DoesNotExist';
@@ -20,13 +21,20 @@ export type SelectorLike = Selector | V1LabelSelector | StringEntries;
  */
 export class Selector {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static readonly guardedCalls: GuardedCalls = { toJSON: 'unguarded', insert: 2, matchExpression: 2 };
+  protected static readonly guardedCalls: GuardedCalls = {
+    toJSON: 'unguarded',
+    insert: 'pair',
+    matchLabels: 0,
+    matchExpression: 'pair',
+  };
 
   readonly #selector: V1LabelSelector;
 
   constructor(selector: V1LabelSelector = {}) {
     guardCalls(new.target);
-    this.#selector = attempt('Selector', () => Object.freeze(withoutEmpty(selector)));
+    const plain = hasMethod<Selector>(selector, 'toJSON') ? selectorOf(selector) : selector;
+    this.#selector = attempt('Selector', () => Object.freeze(withoutEmpty(plain)));
+    if (arguments.length > 0) noteMissingLabels(this, missingLabelsOf(arguments[0]));
     Object.freeze(this);
   }
 
@@ -37,7 +45,7 @@ export class Selector {
 
   /** Requires the label `key` to have `value`; replaces an earlier value of the key. */
   insert(key: string, value: string | undefined): Selector {
-    if (value === undefined) return this;
+    if (key === undefined || value === undefined) return changed(this, this.#selector, [key]);
     return this.matchLabels(key, value);
   }
 
@@ -45,25 +53,37 @@ export class Selector {
   matchLabels(key: string, value: string): Selector;
   matchLabels(labels: StringEntries): Selector;
   matchLabels(keyOrLabels: string | StringEntries | undefined, value?: string): Selector {
-    if (typeof keyOrLabels === 'string' && value === undefined) return this;
+    if (typeof keyOrLabels === 'string' && value === undefined) return changed(this, this.#selector, [keyOrLabels]);
     const added = typeof keyOrLabels === 'string' ? { [keyOrLabels]: value ?? '' } : recordOf(keyOrLabels);
-    return new Selector({ ...this.#selector, matchLabels: { ...this.#selector.matchLabels, ...added } });
+    return changed(
+      this,
+      { ...this.#selector, matchLabels: { ...this.#selector.matchLabels, ...added } },
+      missingLabelsOf(keyOrLabels),
+    );
   }
 
   /** Adds a set-based requirement. */
   matchExpression(key: string, operator: SelectorOperator | undefined, values?: readonly string[]): Selector {
-    if (operator === undefined) return this;
+    if (key === undefined || operator === undefined) return changed(this, this.#selector, [key]);
     const added: V1LabelSelectorRequirement = { key, operator, ...(values && { values: listOf(values) }) };
-    return new Selector({
-      ...this.#selector,
-      matchExpressions: [...(this.#selector.matchExpressions ?? []), added],
-    });
+    return changed(
+      this,
+      { ...this.#selector, matchExpressions: [...(this.#selector.matchExpressions ?? []), added] },
+      [],
+    );
   }
 
   /** The selector as a fresh plain object; `{}` matches everything. */
   toJSON(): V1LabelSelector {
     return canonical(this.#selector);
   }
+}
+
+/** A selector of `content`, which lacks the labels that `original` lacks, and `missing`. */
+function changed(original: Selector, content: V1LabelSelector, missing: readonly MissingLabel[]): Selector {
+  const copy = new Selector(content);
+  noteMissingLabels(copy, [...missingLabelsOf(original), ...missing]);
+  return copy;
 }
 
 /** Converts a selector argument to a plain selector. */
@@ -78,7 +98,9 @@ export function selectorOf(selector: SelectorLike | undefined): V1LabelSelector 
 
 /** API servers do not store empty lists or maps, and some count each apply of one as a change. */
 function withoutEmpty(selector: V1LabelSelector): V1LabelSelector {
-  const present = Object.entries(selector).filter(
+  const { matchLabels } = selector;
+  const labels = hasMethod<StringMap>(matchLabels, 'toJSON') && { matchLabels: recordOf(matchLabels) };
+  const present = Object.entries({ ...selector, ...labels }).filter(
     ([, part]) => typeof part !== 'object' || Object.keys(part ?? {}).length > 0,
   );
   return canonical(Object.fromEntries(present) as V1LabelSelector);

@@ -1,7 +1,9 @@
 /** The immutable map of strings behind labels and annotations. */
+import type { V1LabelSelector } from '../gen/meta/v1.ts';
 import { ArgumentError, guardCalls, type GuardedCalls, show } from '../guard-calls.ts';
 import { hasMethod } from '../has-method.ts';
 import { isObject } from '../is-object.ts';
+import { missingLabelsOf, noteMissingLabels } from '../limits/missing-labels.ts';
 
 /** A map of strings as an argument: a builder or a plain record. */
 export type StringEntries = StringMap | Readonly<Record<string, string>>;
@@ -9,21 +11,24 @@ export type StringEntries = StringMap | Readonly<Record<string, string>>;
 /** Immutable map of strings; every call returns a new one. */
 export abstract class StringMap {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static readonly guardedCalls: GuardedCalls = { get: 'unguarded', toJSON: 'unguarded', insert: 2 };
+  protected static readonly guardedCalls: GuardedCalls = { get: 'unguarded', toJSON: 'unguarded', insert: 'pair' };
 
   readonly #entries: Readonly<Record<string, string>>;
 
   constructor(entries: Readonly<Record<string, string>> = {}) {
     guardCalls(new.target);
-    this.#entries = Object.freeze({ ...entries });
+    this.#entries = Object.freeze(isObject(entries) ? recordOf(entries) : { ...(entries as object) });
+    if (arguments.length > 0) noteMissingLabels(this, missingLabelsOf(arguments[0]));
     Object.freeze(this);
   }
 
   /** Returns a map with `key` set to `value`; an earlier value of the key is replaced. */
   insert(key: string, value: string | undefined): this {
-    if (value === undefined) return this;
     const Same = this.constructor as new (entries: Readonly<Record<string, string>>) => this;
-    return new Same({ ...this.#entries, [key]: value });
+    const isMissing = key === undefined || value === undefined;
+    const copy = new Same(isMissing ? this.#entries : { ...this.#entries, [key]: value });
+    noteMissingLabels(copy, [...missingLabelsOf(this), ...(isMissing ? [key] : [])]);
+    return copy;
   }
 
   /** The value of `key`, or undefined. */
@@ -46,6 +51,17 @@ export abstract class StringMap {
 export function recordOf(entries: StringEntries | undefined): Record<string, string> {
   if (entries === undefined) return {};
   if (hasMethod<StringMap>(entries, 'toRecord')) return entries.toRecord();
+  if (hasMethod<SelectorBuilder>(entries, 'matchExpression')) return labelsOf(entries.toJSON());
   if (isObject(entries)) return { ...entries };
   throw new ArgumentError('labels and annotations', `${show(entries)} is not a map of strings; write { app: 'web' }`);
+}
+
+interface SelectorBuilder {
+  readonly matchExpression: unknown;
+  toJSON(): V1LabelSelector;
+}
+
+function labelsOf({ matchLabels = {}, matchExpressions }: V1LabelSelector): Record<string, string> {
+  if (matchExpressions === undefined) return matchLabels;
+  throw new ArgumentError('labels', "a Selector with expressions is not a map of strings; write { app: 'web' }");
 }

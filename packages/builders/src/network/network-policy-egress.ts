@@ -12,10 +12,15 @@ import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';
  */
 export class NetworkPolicyEgress extends NetworkPolicyRule {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = {};
+  protected static override readonly guardedCalls: GuardedCalls = {
+    to: 0,
+    toNamespaceSelector: 0,
+    toPodSelector: 0,
+    toIpBlock: 0,
+  };
 
   constructor() {
-    super({});
+    super('to');
   }
 
   /** Adds one peer: pods that match `pods` in namespaces that match `namespaces`. */
@@ -26,7 +31,7 @@ export class NetworkPolicyEgress extends NetworkPolicyRule {
    */
   to(peer: PolicyPeer | undefined): this;
   to(peer: PolicyPeer | undefined): this {
-    if (peer === undefined) return this;
+    if (peer === undefined) return this.withMissingPeer('.to()');
     return this.withSelectors(peer);
   }
 
@@ -38,8 +43,8 @@ export class NetworkPolicyEgress extends NetworkPolicyRule {
    */
   toNamespaceSelector(selector: SelectorLike | undefined): this;
   toNamespaceSelector(selector: SelectorLike | undefined): this {
-    if (selector === undefined) return this;
-    return this.withSelectors({ namespaces: selector });
+    if (selector === undefined) return this.withMissingPeer('.toNamespaceSelector()');
+    return this.withSelectors({ namespaces: selector }, '.toNamespaceSelector()');
   }
 
   /** Adds matching pods of the policy's namespace as a separate peer. */
@@ -50,13 +55,19 @@ export class NetworkPolicyEgress extends NetworkPolicyRule {
    */
   toPodSelector(selector: SelectorLike | undefined): this;
   toPodSelector(selector: SelectorLike | undefined): this {
-    if (selector === undefined) return this;
-    return this.withSelectors({ pods: selector });
+    if (selector === undefined) return this.withMissingPeer('.toPodSelector()');
+    return this.withSelectors({ pods: selector }, '.toPodSelector()');
   }
 
   /** Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`. */
-  toIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
-    return this.withBlock(cidr, optionsOf(options).except);
+  toIpBlock(cidr: string, options?: { readonly except?: readonly string[] }): this {
+    if (cidr === undefined && options === undefined) return this.withMissingPeer('.toIpBlock()');
+    return this.withBlock(cidr, optionsOf(options ?? {}).except);
+  }
+
+  /** Allows all destinations, and excludes any peer. After `strict()`, a rule needs this call or a peer. */
+  toAnywhere(): this {
+    return this.withAllPeers();
   }
 
   protected override get direction(): 'to' {

@@ -12,10 +12,15 @@ import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';
  */
 export class NetworkPolicyIngress extends NetworkPolicyRule {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = {};
+  protected static override readonly guardedCalls: GuardedCalls = {
+    from: 0,
+    fromNamespaceSelector: 0,
+    fromPodSelector: 0,
+    fromIpBlock: 0,
+  };
 
   constructor() {
-    super({});
+    super('from');
   }
 
   /** Adds one peer: pods that match `pods` in namespaces that match `namespaces`. */
@@ -26,7 +31,7 @@ export class NetworkPolicyIngress extends NetworkPolicyRule {
    */
   from(peer: PolicyPeer | undefined): this;
   from(peer: PolicyPeer | undefined): this {
-    if (peer === undefined) return this;
+    if (peer === undefined) return this.withMissingPeer('.from()');
     return this.withSelectors(peer);
   }
 
@@ -38,8 +43,8 @@ export class NetworkPolicyIngress extends NetworkPolicyRule {
    */
   fromNamespaceSelector(selector: SelectorLike | undefined): this;
   fromNamespaceSelector(selector: SelectorLike | undefined): this {
-    if (selector === undefined) return this;
-    return this.withSelectors({ namespaces: selector });
+    if (selector === undefined) return this.withMissingPeer('.fromNamespaceSelector()');
+    return this.withSelectors({ namespaces: selector }, '.fromNamespaceSelector()');
   }
 
   /** Adds matching pods of the policy's namespace as a separate peer. */
@@ -50,13 +55,19 @@ export class NetworkPolicyIngress extends NetworkPolicyRule {
    */
   fromPodSelector(selector: SelectorLike | undefined): this;
   fromPodSelector(selector: SelectorLike | undefined): this {
-    if (selector === undefined) return this;
-    return this.withSelectors({ pods: selector });
+    if (selector === undefined) return this.withMissingPeer('.fromPodSelector()');
+    return this.withSelectors({ pods: selector }, '.fromPodSelector()');
   }
 
   /** Adds a CIDR range, such as `10.0.0.0/8`, minus the ranges in `except`. */
-  fromIpBlock(cidr: string, options: { readonly except?: readonly string[] } = {}): this {
-    return this.withBlock(cidr, optionsOf(options).except);
+  fromIpBlock(cidr: string, options?: { readonly except?: readonly string[] }): this {
+    if (cidr === undefined && options === undefined) return this.withMissingPeer('.fromIpBlock()');
+    return this.withBlock(cidr, optionsOf(options ?? {}).except);
+  }
+
+  /** Allows all sources, and excludes any peer. After `strict()`, a rule needs this call or a peer. */
+  fromAnywhere(): this {
+    return this.withAllPeers();
   }
 
   protected override get direction(): 'from' {

@@ -11,6 +11,7 @@ import type {
   V1NetworkPolicyPort,
 } from '../gen/networking.k8s.io/v1.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
+import { type Direction, excludesPeers, needsPeer, needsPort, peerLimits, replacingNeedOfPeer } from './rule-limits.ts';
 
 /** One peer: pods of namespaces, both selectors ANDed. Without `namespaces` the policy's own namespace is meant. */
 export interface PolicyPeer {
@@ -30,40 +31,54 @@ type PolicyRuleObject = V1NetworkPolicyIngressRule & V1NetworkPolicyEgressRule;
 /** Base of the rules of one direction. */
 export abstract class NetworkPolicyRule extends Fluent<PolicyRuleObject> {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = {};
+  protected static override readonly guardedCalls: GuardedCalls = { tcpPort: 0, udpPort: 0, sctpPort: 0, port: 0 };
 
   /** Which field holds the peers. */
-  protected abstract readonly direction: 'from' | 'to';
+  protected abstract readonly direction: Direction;
+
+  protected constructor(direction: Direction) {
+    super({}, [needsPeer(direction)]);
+  }
 
   /** Allows a TCP port of the pods, by number or name. Without any port, all are allowed. */
-  tcpPort(port: number | string, options: PolicyPortOptions = {}): this {
-    return this.withPort({ protocol: 'TCP', port, ...optionsOf(options) });
+  tcpPort(port: number | string, options?: PolicyPortOptions): this {
+    return this.withPort('.tcpPort()', { protocol: 'TCP', port }, options);
   }
 
   /** Allows a UDP port. */
-  udpPort(port: number | string, options: PolicyPortOptions = {}): this {
-    return this.withPort({ protocol: 'UDP', port, ...optionsOf(options) });
+  udpPort(port: number | string, options?: PolicyPortOptions): this {
+    return this.withPort('.udpPort()', { protocol: 'UDP', port }, options);
   }
 
   /** Allows an SCTP port. */
-  sctpPort(port: number | string, options: PolicyPortOptions = {}): this {
-    return this.withPort({ protocol: 'SCTP', port, ...optionsOf(options) });
+  sctpPort(port: number | string, options?: PolicyPortOptions): this {
+    return this.withPort('.sctpPort()', { protocol: 'SCTP', port }, options);
   }
 
   /** Allows a port and leaves the protocol to the API's default, TCP. */
-  port(port: number | string, options: PolicyPortOptions = {}): this {
-    return this.withPort({ port, ...optionsOf(options) });
+  port(port: number | string, options?: PolicyPortOptions): this {
+    return this.withPort('.port()', { port }, options);
   }
 
   protected withPeer(peer: V1NetworkPolicyPeer): this {
     return this.with({ [this.direction]: [...(this.state.fields[this.direction] ?? []), peer] });
   }
 
-  protected withSelectors({ pods, namespaces }: PolicyPeer): this {
-    return this.withPeer({
+  protected withMissingPeer(call: string): this {
+    return this.change({ limits: replacingNeedOfPeer(this.state.limits, needsPeer(this.direction, call)) });
+  }
+
+  protected withAllPeers(): this {
+    return this.change({ limits: replacingNeedOfPeer(this.state.limits, excludesPeers(this.direction)) });
+  }
+
+  protected withSelectors(given: PolicyPeer, call: string = `.${this.direction}()`): this {
+    const { pods, namespaces } = given;
+    const peer = {
       ...(namespaces !== undefined && { namespaceSelector: selectorOf(namespaces) }),
       ...(pods !== undefined && { podSelector: selectorOf(pods) }),
-    });
+    };
+    return this.withPeer(peer).withLimitChecks(peerLimits(this.direction, call, given, peer));
   }
 
   protected withBlock(cidr: string, except: readonly string[] | undefined): this {
@@ -74,7 +89,10 @@ export abstract class NetworkPolicyRule extends Fluent<PolicyRuleObject> {
     checkPolicyRule(rule, '', report);
   }
 
-  private withPort(port: V1NetworkPolicyPort): this {
-    return this.with({ ports: appended(this.state.fields.ports, port) });
+  private withPort(call: string, port: V1NetworkPolicyPort, options: PolicyPortOptions | undefined): this {
+    const limits = port.port === undefined ? [needsPort(this.direction, call)] : [];
+    if (port.port === undefined && options === undefined) return this.withLimitChecks(limits);
+    const ports = appended(this.state.fields.ports, { ...port, ...optionsOf(options ?? {}) });
+    return this.with({ ports }).withLimitChecks(limits);
   }
 }

@@ -9,6 +9,8 @@ import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import type { NetworkPolicyEgress } from './network-policy-egress.ts';
 import type { NetworkPolicyIngress } from './network-policy-ingress.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
+import type { Limit } from '../limits/limit.ts';
+import { selectorLimits } from '../limits/selector-limits.ts';
 
 /**
  * A NetworkPolicy. It isolates the selected pods in each direction that it names: traffic that no rule allows is denied.
@@ -22,7 +24,7 @@ import { attempt, type GuardedCalls } from '../guard-calls.ts';
  */
 export class NetworkPolicy extends NamespacedManifest<V1NetworkPolicy> {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = {};
+  protected static override readonly guardedCalls: GuardedCalls = { podSelector: 0, allowIngress: 0, allowEgress: 0 };
 
   static readonly apiVersion = 'networking.k8s.io/v1';
   static readonly kind = 'NetworkPolicy';
@@ -50,19 +52,26 @@ export class NetworkPolicy extends NamespacedManifest<V1NetworkPolicy> {
 
   /** Selects the pods that the policy applies to. Replaces the earlier value. @default all pods of the namespace */
   podSelector(selector: SelectorLike | undefined): this {
-    return this.withSpec({ podSelector: selectorOf(selector) });
+    const podSelector = selectorOf(selector);
+    const call = { name: '.podSelector()', none: 'To select no pod, omit the policy' };
+    const next = podSelector === undefined ? this : this.withSpec({ podSelector });
+    return next.withLimitChecks(selectorLimits(call, selector, podSelector, ({ spec }) => spec?.podSelector));
   }
 
   /** Adds an ingress rule. Ingress that no rule allows is denied. */
   allowIngress(rule: NetworkPolicyIngress | undefined): this {
-    if (rule === undefined) return this;
-    return this.withRules('ingress', appended(this.specFields.ingress, rule.unchecked()));
+    if (rule === undefined) return this.withLimitChecks([needsIsolation('Ingress')]);
+    const added = rule.unchecked();
+    const next = this.withRules('ingress', appended(this.specFields.ingress, added));
+    return next.withLimitChecksOf(rule, added, ({ spec }) => spec?.ingress);
   }
 
   /** Adds an egress rule. Egress that no rule allows is denied. */
   allowEgress(rule: NetworkPolicyEgress | undefined): this {
-    if (rule === undefined) return this;
-    return this.withRules('egress', appended(this.specFields.egress, rule.unchecked()));
+    if (rule === undefined) return this.withLimitChecks([needsIsolation('Egress')]);
+    const added = rule.unchecked();
+    const next = this.withRules('egress', appended(this.specFields.egress, added));
+    return next.withLimitChecksOf(rule, added, ({ spec }) => spec?.egress);
   }
 
   /** Denies all ingress and removes earlier ingress rules. Rules added later still apply. */
@@ -102,10 +111,22 @@ export class NetworkPolicy extends NamespacedManifest<V1NetworkPolicy> {
     return this.withSpec({ [direction]: [...rules], policyTypes } satisfies Partial<V1NetworkPolicySpec>);
   }
 
-  /** Directions isolated so far; where an object names none, those that the API server fills in. */
+  /** Directions isolated so far. */
   private get isolated(): readonly string[] {
-    const policyTypes = this.specFields.policyTypes ?? [];
-    if (policyTypes.length > 0 || !this.state.lifted) return policyTypes;
-    return (this.specFields.egress ?? []).length > 0 ? ['Ingress', 'Egress'] : ['Ingress'];
+    return this.state.lifted ? isolatedBy(this.specFields) : (this.specFields.policyTypes ?? []);
   }
+}
+
+/** The directions that a spec names, or else those that the API server fills in. */
+function isolatedBy({ policyTypes, egress }: V1NetworkPolicySpec): readonly string[] {
+  if (policyTypes?.length) return policyTypes;
+  return egress?.length ? ['Ingress', 'Egress'] : ['Ingress'];
+}
+
+function needsIsolation(type: 'Ingress' | 'Egress'): Limit<V1NetworkPolicy> {
+  return {
+    problem: `.allow${type}() got undefined, so the policy leaves all ${type.toLowerCase()} open`,
+    remedy: `To allow nothing, call .denyAll${type}() first; to leave it open, omit the call`,
+    isLost: ({ spec = {} }) => !isolatedBy(spec).includes(type),
+  };
 }

@@ -10,6 +10,14 @@ import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import { type DurationLike, seconds } from '../values/duration.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls, listOf, optionsOf } from '../guard-calls.ts';
+import type { Limit } from '../limits/limit.ts';
+
+const needsRange: Limit<V1Service> = {
+  problem: '.loadBalancerSourceRanges() got no range, so the load balancer admits all addresses',
+  remedy: 'To admit nothing, make the Service a .clusterIp() without this call; to admit all, omit the call',
+  byDefault: 'silent',
+  isLost: ({ spec }) => spec?.type === 'LoadBalancer' && !spec.loadBalancerSourceRanges?.length,
+};
 
 /** Calls a Service needs; `.headless()` and `.externalName()` need no ports. */
 export type ServiceCalls = '.port()';
@@ -36,7 +44,7 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
   static readonly namespaced = true;
 
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = { namedPort: 2 };
+  protected static override readonly guardedCalls: GuardedCalls = { namedPort: 2, loadBalancerSourceRanges: 0 };
 
   constructor(name: string) {
     super(name);
@@ -142,7 +150,8 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
 
   /** The CIDR ranges that may reach the load balancer, such as `10.0.0.0/8`. Replaces the earlier value. @default all */
   loadBalancerSourceRanges(ranges: readonly string[] | undefined): this {
-    return this.withSpec({ loadBalancerSourceRanges: ranges && listOf(ranges) });
+    const next = ranges === undefined ? this : this.withSpec({ loadBalancerSourceRanges: listOf(ranges) });
+    return next.withLimitChecks([needsRange]);
   }
 
   /** Sends all connections of a client IP to the same pod. @default 'None'; the timeout is 3 h */

@@ -13,6 +13,7 @@ import type { Model } from '../kinds/model.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
+import { plainCopy } from '../plain-copy.ts';
 
 /** Calls a HorizontalPodAutoscaler needs. */
 export type HorizontalPodAutoscalerCalls = '.target()' | '.maxReplicas()';
@@ -80,7 +81,7 @@ class HorizontalPodAutoscalerBuilder<
 
   /** Adds any metric; the metric that asks for the most replicas wins. */
   metric(metric: V2MetricSpec | undefined): this {
-    return this.withSpec({ metrics: appended(this.specFields.metrics, structuredClone(metric)) });
+    return this.withSpec({ metrics: appended(this.specFields.metrics, plainCopy(metric)) });
   }
 
   /** Limits how fast it scales up and down. Replaces the earlier value. */

@@ -9,6 +9,7 @@ import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
 import type { Percentage } from '../values/percentage.ts';
+import { selectorLimits, selectsAll } from '../limits/selector-limits.ts';
 
 /** A number of pods, or a percentage of them. */
 export type PodCount = number | `${number}%`;
@@ -51,7 +52,11 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
 
   /** Selects the pods; `{}` selects all pods of the namespace. Replaces the earlier value. */
   selector(selector: SelectorLike | undefined): this {
-    return this.withSpec({ selector: selectorOf(selector) });
+    const stored = selectorOf(selector);
+    const next = this.withSpec({ selector: stored });
+    if (!selectsAll(stored)) return next; // a budget shares the selector of its workload, whose labels may be optional
+    const call = { name: '.selector() of a budget', none: 'To select no pod, omit the budget' };
+    return next.withLimitChecks(selectorLimits(call, selector, stored, ({ spec }) => spec?.selector));
   }
 
   /** The pods that must stay available, as a number or percentage. Unsets `.maxUnavailable()`. */

@@ -10,6 +10,8 @@ import type { Model } from '../kinds/model.ts';
 import { ClusterManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import type { PolicyRule } from './policy-rule.ts';
+import { limitsOfPart } from '../limits/limit.ts';
+import { labelLimits } from '../limits/selector-limits.ts';
 
 /**
  * A ClusterRole. Rules add up; nothing is ever denied.
@@ -39,14 +41,20 @@ export class ClusterRole extends ClusterManifest<V1ClusterRole> {
 
   /** Adds a rule. */
   rule(rule: PolicyRule | undefined): this {
-    return this.with({ rules: appended(this.state.fields.rules, rule?.unchecked()) });
+    if (rule === undefined) return this;
+    const added = rule.unchecked();
+    const next = this.with({ rules: appended(this.state.fields.rules, added) });
+    return next.withLimitChecksOf(rule, added, ({ rules }) => rules);
   }
 
   /** Aggregates the rules of all ClusterRoles with these labels. The control plane then fills `rules`. */
   aggregate(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     const selectors = this.state.fields.aggregationRule?.clusterRoleSelectors ?? [];
-    return this.with({ aggregationRule: { clusterRoleSelectors: [...selectors, selectorOf(selector)] } });
+    const added = selectorOf(selector);
+    const limits = labelLimits({ name: '.aggregate()', none: 'To grant nothing, omit the call' }, selector);
+    const next = this.with({ aggregationRule: { clusterRoleSelectors: [...selectors, added] } });
+    return next.withLimitChecks(limitsOfPart(added, limits, (role) => role.aggregationRule?.clusterRoleSelectors));
   }
 
   protected override get nameRule(): NameRule {

@@ -4,9 +4,25 @@ import { checkRule } from '../check/rbac.ts';
 import { Fluent } from '../fluent.ts';
 import { type GuardedCalls, listOf } from '../guard-calls.ts';
 import type { V1PolicyRule } from '../gen/rbac.authorization.k8s.io/v1.ts';
+import type { Limit } from '../limits/limit.ts';
 
 /** Lists of a rule. */
 type RuleList = 'apiGroups' | 'nonResourceURLs' | 'resourceNames' | 'resources' | 'verbs';
+
+const noName: Limit<V1PolicyRule> = {
+  problem: '.resourceNames() got no name, so the rule grants every object of its resources',
+  remedy: 'To grant nothing, omit the rule; to grant all, omit the call',
+  isLost: ({ resourceNames }) => !resourceNames?.length,
+};
+
+/** A request for a whole collection has the empty name. `''.split(',')` returns it, too. */
+const emptyName: Limit<V1PolicyRule> = {
+  problem: ".resourceNames() got the name '', so the rule grants list, watch or deletecollection on every object",
+  remedy: "To grant nothing, remove '', and omit the rule if no name is left; to grant all, omit the call",
+  isLost: ({ resourceNames, verbs }) =>
+    resourceNames?.includes('') === true &&
+    ['*', 'list', 'watch', 'deletecollection'].some((verb) => verbs?.includes(verb)),
+};
 
 /**
  * An RBAC rule: it allows verbs on resources of API groups. Every call appends and skips duplicates.
@@ -17,7 +33,7 @@ type RuleList = 'apiGroups' | 'nonResourceURLs' | 'resourceNames' | 'resources' 
  */
 export class PolicyRule extends Fluent<V1PolicyRule> {
   // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
-  protected static override readonly guardedCalls: GuardedCalls = {};
+  protected static override readonly guardedCalls: GuardedCalls = { resourceNames: 0 };
 
   constructor() {
     super({});
@@ -52,8 +68,10 @@ export class PolicyRule extends Fluent<V1PolicyRule> {
 
   /** Limits the rule to objects with these names. Verbs that name no object, such as create and list, ignore it or fail. */
   resourceNames(names: readonly string[] | undefined): this {
-    if (names === undefined) return this;
-    return this.append('resourceNames', names);
+    const next = names === undefined ? this : this.append('resourceNames', names);
+    const { resourceNames = [] } = next.state.fields;
+    if (resourceNames.includes('')) return next.withLimitChecks([emptyName]);
+    return resourceNames.some(Boolean) ? next : next.withLimitChecks([noName]);
   }
 
   /** Non-resource URLs, such as `/metrics`; only in a ClusterRole. */

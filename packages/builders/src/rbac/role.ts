@@ -37,7 +37,10 @@ export class Role extends NamespacedManifest<V1Role> {
 
   /** Adds a rule. */
   rule(rule: PolicyRule | undefined): this {
-    return this.with({ rules: appended(this.state.fields.rules, rule?.unchecked()) });
+    if (rule === undefined) return this;
+    const added = rule.unchecked();
+    const next = this.with({ rules: appended(this.state.fields.rules, added) });
+    return next.withLimitChecksOf(rule, added, ({ rules }) => rules);
   }
 
   protected override get nameRule(): NameRule {

@@ -4,18 +4,21 @@
  * Order: apiVersion, kind, metadata, name, then alphabetical by code unit; lists keep theirs. `undefined` is dropped,
  * null and empty values stay: whether they mean something is the caller's business.
  */
+import { hasMethod } from '../has-method.ts';
 import { setField } from '../own-field.ts';
 
 const maxInsertionSort = 16;
 
-/** A fresh copy of `value` in canonical order. A date becomes its ISO string. */
+/** A fresh copy of `value` in canonical order. A date becomes its ISO string, and a builder its output. */
 export function canonical<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return canonicalItems(value) as T;
-  if (value instanceof Date) return value.toJSON() as T;
+  const keys = Object.keys(value);
+  // A builder has no enumerable field. As `{}`, a selector would match everything.
+  if (keys.length === 0 && hasMethod<{ toJSON(): T }>(value, 'toJSON')) return canonical(value.toJSON());
   const source = value as Record<string, unknown>;
   const copy: Record<string, unknown> = {};
-  for (const key of sorted(Object.keys(source))) {
+  for (const key of sorted(keys)) {
     const field = source[key];
     if (field !== undefined) setField(copy, key, canonical(field));
   }

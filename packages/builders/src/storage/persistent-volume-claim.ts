@@ -8,6 +8,7 @@ import type { Model } from '../kinds/model.ts';
 import { nameOf, type Named, NamespacedManifest } from '../manifest.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
 import { type Quantity, quantityText } from '../values/quantity.ts';
+import { selectorLimits } from '../limits/selector-limits.ts';
 
 /** Calls a PersistentVolumeClaim needs. */
 export type PersistentVolumeClaimCalls = '.storage()';
@@ -82,7 +83,10 @@ class PersistentVolumeClaimBuilder<
 
   /** Binds only to volumes with these labels. */
   selector(selector: SelectorLike | undefined): this {
-    return this.withSpec({ selector: selectorOf(selector) });
+    const stored = selectorOf(selector);
+    const call = { name: '.selector() of a claim', none: 'To bind no volume, omit the claim' };
+    const next = this.withSpec({ selector: stored });
+    return next.withLimitChecks(selectorLimits(call, selector, stored, ({ spec }) => spec?.selector));
   }
 
   protected override derive(draft: V1PersistentVolumeClaim): void {

@@ -28,6 +28,7 @@ import { restrict, type RestrictedOptions } from '../pod/restricted.ts';
 import type { Volume } from '../pod/volume.ts';
 import { appended, type Optional, overlay } from '../overlay.ts';
 import { type DurationLike, seconds } from '../values/duration.ts';
+import { plainCopy } from '../plain-copy.ts';
 
 /** A toleration; `effect` absent tolerates all effects. */
 export interface TolerationOptions<D extends string = never> {
@@ -134,7 +135,7 @@ export abstract class PodWorkload<T extends KubeObject, M extends string> extend
 
   /** Node affinity, pod affinity and anti-affinity. Replaces the earlier value. */
   affinity(affinity: V1Affinity | undefined): this {
-    return this.withPod({ affinity: structuredClone(affinity) });
+    return this.withPod({ affinity: plainCopy(affinity) });
   }
 
   /** Spreads pods evenly over the values of a node label, such as `topology.kubernetes.io/zone`. */

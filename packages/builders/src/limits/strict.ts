@@ -1,0 +1,56 @@
+/** How a process responds to a lost limit: with one warning for each message, or with an error after `strict()`. */
+
+/** A call that should have narrowed access or a selection, and has not. */
+export interface LostLimit {
+  /** The call and the consequence. It holds no name or value, so that a process has only a few messages to remember. */
+  readonly problem: string;
+  /** How to grant nothing, and how to ask for all. */
+  readonly remedy: string;
+  /** The name or value that `problem` omits. */
+  readonly detail?: string | undefined;
+  /** The response without `strict()`: `silent` where correct programs often mean "all". @default 'warning' */
+  readonly byDefault?: 'silent' | 'warning' | 'error';
+}
+
+interface ProcessState {
+  isStrict: boolean;
+  readonly warned: Set<string>;
+}
+
+/** The state is global, because a process can hold several copies of this module. */
+const key = Symbol.for('k8sop.strict');
+const slot = globalThis as { [key]?: ProcessState };
+
+function processState(): ProcessState {
+  return (slot[key] ??= { isStrict: false, warned: new Set() });
+}
+
+/**
+ * Makes it an error, in this whole process, if a missing value or an empty list means "all" in a call that should narrow access or a
+ * selection. It changes nothing else. Call it at the top of the module that exports your operator or your manifests.
+ */
+export function strict(): void {
+  processState().isStrict = true;
+}
+
+/** For tests that share a process: undoes `strict()`, and forgets the warnings. */
+export function resetStrict(): void {
+  delete slot[key];
+}
+
+/** Passes the message of each limit to `reject` if it is an error, and emits the other limits' warnings. */
+export function reportLostLimits(subject: string, lost: readonly LostLimit[], reject: (message: string) => void): void {
+  for (const { problem, remedy, detail, byDefault = 'warning' } of lost) {
+    const message = `${problem}${detail === undefined ? '' : ` (${detail})`}. ${remedy}`;
+    if (byDefault === 'error' || processState().isStrict) reject(message);
+    else if (byDefault === 'warning') warnOnce('K8SOP_LOST_LIMIT', problem, `${subject}: ${message}`);
+  }
+}
+
+/** Emits the first message of each topic. It is no `DeprecationWarning`, which `--throw-deprecation` turns into a crash. */
+export function warnOnce(code: `K8SOP_${string}`, topic: string, message: string): void {
+  const { warned } = processState();
+  if (warned.has(topic)) return;
+  warned.add(topic);
+  globalThis.process?.emitWarning?.(message, { code }); // a browser has no process
+}

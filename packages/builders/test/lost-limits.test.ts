@@ -1,0 +1,241 @@
+/** Invariant `no-silent-all`, for the builders. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import {
+  ClusterRole,
+  Container,
+  Deployment,
+  Labels,
+  type SelectorLike,
+  MutatingWebhookConfiguration,
+  NetworkPolicy,
+  NetworkPolicyEgress,
+  NetworkPolicyIngress,
+  PersistentVolumeClaim,
+  PodDisruptionBudget,
+  PolicyRule,
+  Role,
+  Selector,
+  Service,
+  strict,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
+  Webhook,
+  ValidatingWebhookConfiguration,
+} from '../src/index.ts';
+import { captureWarnings } from './process-warnings.ts';
+import type { V1PolicyRule } from '../src/gen/rbac.authorization.k8s.io/v1.ts';
+
+const missing = undefined as never;
+const secrets = new PolicyRule().coreApi().resources(['secrets']).readOnly();
+const role = new Role('reader');
+const policy = new NetworkPolicy('db');
+const ingress = new NetworkPolicyIngress();
+const egress = new NetworkPolicyEgress();
+const balancer = new Service('db').port(80).loadBalancer();
+const hook = new Webhook('a.example.com').service('a', 'a').rule(['CREATE'], '', ['pods']);
+
+type Builder = { toJSON(): object; unchecked(): object };
+type SelectorCall = readonly [name: string, build: (selector: SelectorLike) => Builder];
+
+/** What `toJSON()` reports without `strict()`, and with it. Checks that a warning leaves the output as it is. */
+function judge(builder: Builder): { warning: string; error: string } {
+  const warnings = captureWarnings();
+  expect(builder.toJSON()).toEqual(builder.unchecked());
+  strict();
+  try {
+    builder.toJSON();
+    return { warning: warnings.join(), error: '' };
+  } catch (error) {
+    return { warning: warnings.join(), error: String(error) };
+  }
+}
+
+const silent = { warning: '', error: '' };
+const reported = (call: string) => ({ warning: expect.stringContaining(call), error: expect.stringContaining(call) });
+const reportedIf = (isLost: boolean, call: string) => (isLost ? reported(call) : silent);
+const strictOnly = (call: string) => ({ warning: '', error: expect.stringContaining(call) });
+
+const selectorCalls: SelectorCall[] = [
+  ['.podSelector()', (selector) => policy.podSelector(selector)],
+  [
+    '.namespaceSelector()',
+    (selector) => new ValidatingWebhookConfiguration('a').webhook(hook.namespaceSelector(selector)),
+  ],
+  ['.objectSelector()', (selector) => new MutatingWebhookConfiguration('a').webhook(hook.objectSelector(selector))],
+  [
+    '.namespaceSelector()',
+    (selector) =>
+      new ValidatingAdmissionPolicy('a').namespaceSelector(selector).rule(['CREATE'], '', ['pods']).validation('true'),
+  ],
+  ['.namespaceSelector()', (selector) => new ValidatingAdmissionPolicyBinding('a', 'a').namespaceSelector(selector)],
+  ['.from()', (selector) => policy.allowIngress(ingress.from({ namespaces: { env: 'prod' }, pods: selector }))],
+  ['.to()', (selector) => policy.allowEgress(egress.to({ namespaces: {}, pods: selector }))],
+];
+const labelCalls: SelectorCall[] = [
+  ...selectorCalls,
+  ['.from()', (selector) => policy.allowIngress(ingress.from({ namespaces: selector }))],
+  [
+    '.fromPodSelector()',
+    (selector) => policy.allowIngress(ingress.fromIpBlock('10.0.0.0/8').fromPodSelector(selector)),
+  ],
+  ['.fromNamespaceSelector()', (selector) => policy.allowIngress(ingress.fromNamespaceSelector(selector))],
+  ['.toPodSelector()', (selector) => egress.toPodSelector(selector)],
+  ['.toNamespaceSelector()', (selector) => policy.allowEgress(egress.toNamespaceSelector(selector))],
+  ['.aggregate()', (selector) => new ClusterRole('all').aggregate(selector).aggregate({ other: 'x' })],
+  ['.selector()', (selector) => new PersistentVolumeClaim('data').storage('1Gi').selector(selector)],
+];
+
+const inserted = (start: Selector | Labels, entries: [string, string][]) =>
+  entries.reduce((builder, [key, value]) => builder.insert(key, value), start) as never;
+/** The ways to write a selector of a record's labels. */
+const forms: ((labels: Record<string, string>) => SelectorLike)[] = [
+  (labels) => labels,
+  (labels) => ({ matchLabels: labels }),
+  (labels) => ({ matchLabels: new Labels(labels) as never }),
+  (labels) => Labels.from(labels),
+  (labels) => Selector.from({ matchLabels: labels }),
+  (labels) => new Selector().matchLabels(labels),
+  (labels) => inserted(new Selector(), Object.entries(labels)),
+  (labels) => inserted(new Labels(), Object.entries(labels)),
+  (labels) => new Labels(inserted(new Selector(), Object.entries(labels))),
+  (labels) => Selector.from(inserted(new Labels(), Object.entries(labels))),
+  (labels) => new Selector().matchLabels(inserted(new Labels(), Object.entries(labels))).matchExpression('z', 'Exists'),
+];
+const labelSets = fc.dictionary(fc.constantFrom('role', 'tenant'), fc.constantFrom<string>('some-value', '', missing));
+
+describe('a selector', () => {
+  it.each(labelCalls)('of %s is reported exactly if one of its labels is undefined', (call, build) => {
+    fc.assert(
+      fc.property(labelSets, fc.constantFrom(...forms), (labels, form) => {
+        const values = Object.values(labels);
+        const builder = build(form(labels));
+        expect(judge(builder)).toEqual(reportedIf(values.includes(missing), call));
+        expect(JSON.stringify(builder.unchecked()).includes('some-value')).toBe(values.includes('some-value'));
+      }),
+    );
+  });
+
+  it.each(selectorCalls)('of %s may be undefined only without strict()', (call, build) => {
+    expect(judge(build(missing))).toEqual(strictOnly(call));
+  });
+
+  it.each([
+    { matchLabels: missing },
+    new Selector(missing),
+    Labels.from(missing),
+    new Selector().matchLabels(missing),
+    new Selector().insert(missing, 'x'),
+    new Selector().matchExpression('tenant', undefined),
+  ])('that a missing value leaves empty is reported (%#)', (selector) => {
+    expect(judge(policy.podSelector(selector))).toEqual(reported('.podSelector()'));
+    expect(judge(new PodDisruptionBudget('db').minAvailable(1).selector(selector))).toEqual(reported('.selector()'));
+  });
+
+  const db = new Selector().insert('app', 'db') as never;
+  it.each([
+    ['set', policy.set('spec.podSelector', db)],
+    ['merge', policy.merge({ spec: { podSelector: db } })],
+    ['patch', policy.patch([{ op: 'replace', path: '/spec/podSelector', value: db }])],
+    ['edit', policy.edit((draft) => void (draft.spec = { podSelector: db }))],
+    ['from', NetworkPolicy.from(NetworkPolicy.manifest('db', { spec: { podSelector: db } }))],
+  ])('keeps its labels as a builder inside the argument of %s', (_, builder) => {
+    expect(builder.toJSON().spec?.podSelector).toEqual({ matchLabels: { app: 'db' } });
+  });
+});
+
+describe('a sequence of calls', () => {
+  it('of .resourceNames() is reported exactly if the finished rule has no name', () => {
+    const lists = fc.array(fc.constantFrom(undefined, [], [missing], ['db']), { minLength: 1, maxLength: 3 });
+    const edits = fc.subarray<(draft: { rules?: V1PolicyRule[] }) => unknown>([
+      (draft) => draft.rules?.forEach((rule) => rule.verbs.push('patch')),
+      (draft) => draft.rules?.reverse(),
+      (draft) =>
+        Object.assign(Object(draft.rules?.find(({ resources }) => resources?.[0] === 'secrets')), {
+          resourceNames: ['db'],
+        }),
+    ]);
+    fc.assert(
+      fc.property(lists, edits, fc.constantFrom(role, new ClusterRole('a')), (calls, changes, parent) => {
+        const rule = calls.reduce((one, names) => one.resourceNames(names), secrets);
+        const typed = parent.rule(rule).rule(new PolicyRule().coreApi().resources(['pods']).readOnly());
+        const finished = changes.reduce((one, change) => one.edit(change), typed);
+        const isLost = !JSON.stringify(finished.unchecked()).includes('"db"');
+        expect(judge(finished)).toEqual(reportedIf(isLost, '.resourceNames()'));
+      }),
+    );
+  });
+
+  it.each([
+    ['from', ingress, 'allowIngress'],
+    ['to', egress, 'allowEgress'],
+  ])('of .%s…() is reported exactly if the finished rule has no peer', (direction, start, allow) => {
+    const peers = Object.entries({ '': { pods: {} }, PodSelector: {}, NamespaceSelector: {}, IpBlock: '10.0.0.0/8' });
+    const call = fc.constantFrom(...peers, ...peers.map(([name]) => [name, undefined] as const));
+    fc.assert(
+      fc.property(fc.array(call, { minLength: 1, maxLength: 3 }), (calls) => {
+        const rule = calls.reduce((one, [name, peer]) => Object(one)[direction + name](peer), start);
+        const isLost = calls.every(([, peer]) => peer === undefined);
+        expect(judge(Object(policy)[allow](rule))).toEqual(reportedIf(isLost, `.${direction}${calls.at(-1)?.[0]}()`));
+      }),
+    );
+  });
+});
+
+it.each([
+  ['.allowEgress()', policy.allowEgress(undefined)],
+  ['.allowIngress()', policy.allowIngress(undefined).denyAllEgress()],
+  ['.tcpPort()', policy.allowIngress(ingress.fromAnywhere().tcpPort(missing))],
+  ['.udpPort()', policy.allowEgress(egress.toAnywhere().tcpPort(53).udpPort(missing, {}))],
+  ["the name ''", role.rule(secrets.resourceNames(''.split(',')))],
+])('warns of %s if it leaves the object open', (call, builder) => {
+  expect(judge(builder)).toEqual(reported(call));
+});
+
+it.each([
+  ['.fromAnywhere()', policy.allowIngress(ingress.tcpPort(80))],
+  ['.toAnywhere()', policy.allowEgress(egress.udpPort(53))],
+  ['.loadBalancerSourceRanges()', balancer.loadBalancerSourceRanges([])],
+  ['.loadBalancerSourceRanges()', balancer.loadBalancerSourceRanges(undefined)],
+])('names %s only after strict(), because correct programs often mean all', (call, builder) => {
+  expect(judge(builder)).toEqual(strictOnly(call));
+});
+
+const optional = new Selector().insert('app', 'db').insert('track', undefined);
+it.each([
+  ['a label that an earlier call has set', policy.podSelector(new Selector().insert('a', 'x').insert('a', undefined))],
+  ['a selector that a later call replaces', policy.podSelector(optional).podSelector({ app: 'db' })],
+  [
+    'a selector that an edit completes',
+    policy.podSelector(optional).merge({ spec: { podSelector: { matchLabels: { track: 'a' } } } }),
+  ],
+  ['a rule that a later call removes', policy.allowIngress(ingress.from(undefined)).denyAllIngress()],
+  ['a rule that .allowAllIngress() replaces', policy.allowIngress(ingress.from(undefined)).allowAllIngress()],
+  ['an omitted rule in a denied direction', policy.denyAllEgress().allowEgress(undefined)],
+  ['an omitted rule in a direction that is isolated by default', policy.allowIngress(undefined)],
+  ['a rule that asks for all peers', policy.allowIngress(ingress.fromAnywhere().from(undefined))],
+  ['an optional second port', policy.allowEgress(egress.toAnywhere().tcpPort(80).tcpPort(missing))],
+  ['a manifest that from() wraps', NetworkPolicy.from(policy.allowIngress(ingress).unchecked())],
+  ['ranges of a Service that is no load balancer', new Service('db').port(80).loadBalancerSourceRanges(undefined)],
+  ['an optional label of a Service', new Service('db').port(80).selector(optional)],
+  ['an optional label of a workload', new Deployment('db').container(new Container('db', 'db:1')).selector(optional)],
+  ['an optional label of a budget', new PodDisruptionBudget('db').minAvailable(1).selector(optional)],
+])('says nothing about %s', (_, builder) => {
+  expect(judge(builder)).toEqual(silent);
+});
+
+it.each([
+  policy.allowIngress(ingress.fromAnywhere().fromPodSelector({})),
+  policy.allowEgress(egress.toIpBlock('10.0.0.0/8').toAnywhere()),
+])('rejects a rule that has a peer and also allows everyone, even without strict() (%#)', (builder) => {
+  expect(() => builder.toJSON()).toThrow('Anywhere() and a peer');
+});
+
+it('warns once for each message, whatever the names of objects and labels, and never in unchecked()', () => {
+  const warnings = captureWarnings();
+  role.rule(secrets.resourceNames([])).unchecked();
+  for (const name of ['a', 'b']) new NetworkPolicy(name).podSelector({ [name]: missing }).toJSON();
+  expect(warnings).toEqual([
+    'NetworkPolicy "a": .podSelector() got an undefined label, so the selector matches every value of it (a). To select no pod, omit the policy; to match all, omit the label, or pass {}',
+  ]);
+});
