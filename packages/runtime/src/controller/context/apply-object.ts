@@ -65,7 +65,8 @@ export class ObjectApplier {
     const adopts = (this.#environment.spec.earlier?.fieldManagers ?? []).length > 0;
     const release = options.owned === false ? this.#children.inventory.beforeRelease(given.desired) : undefined;
     const waits = adopts || release !== undefined;
-    const desired = waits ? structuredClone(given.desired) : given.desired; // the caller may mutate it meanwhile
+    // The caller may mutate it meanwhile. `structuredClone` would empty a builder inside it, such as a selector.
+    const desired = waits ? (JSON.parse(JSON.stringify(given.desired)) as KubeObject) : given.desired;
     if (release !== undefined) await release;
     const target = {
       ...given,

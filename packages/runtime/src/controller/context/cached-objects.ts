@@ -5,7 +5,8 @@
 import type { CachedListOptions, Informer } from '../../cache/informer.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { parseLabelSelector, type SelectorOption, withSelectorInLabels } from '../../object/label-selector.ts';
+import { parseLabelSelector } from '../../object/label-selector.ts';
+import { type SelectorOption, withSelectorInLabels } from '../../object/list-selector.ts';
 import { keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { KindUnion, ObjectOf } from './context.ts';
@@ -70,7 +71,7 @@ export class CachedObjects {
     kind: ResourceKind<T> | U,
     query: CachedListQuery = {},
   ): readonly (T | ObjectOf<U>)[] {
-    const { index, namespace, ...selection } = withSelectorInLabels(query);
+    const { index, namespace, ...selection } = withSelectorInLabels(query, 'cache.list()', kind.kind);
     const options = kind.namespaced && namespace !== undefined ? { ...selection, namespace } : selection;
     const [first = [], ...more] = this.#of<T>(kind).map((informer) =>
       index === undefined ? informer.list(options) : listIndexed(informer, index, options, this.#controller),

@@ -8,7 +8,7 @@ import type { Leadership } from '../../leadership-gate.ts';
 import type { Logger } from '../../logger.ts';
 import type { ConditionInput, StoredCondition } from '../../object/conditions.ts';
 import type { KubeObject, OwnerReference, Stored } from '../../object/kube-object.ts';
-import type { SelectorOption } from '../../object/label-selector.ts';
+import type { SelectorOption } from '../../object/list-selector.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import type { ReplicatedState } from '../../replicated-state.ts';
@@ -280,6 +280,7 @@ export interface Context<K = AnyKind> {
   /**
    * Sets the whole status except its conditions: a field set before and omitted now is removed, unless
    * `patch` or another client has also written it. An equal status is not sent. `conditions` are merged as by `setCondition`, in the same write.
+   * The parameter is `never` for a kind without a status: declare one in `customResource()`.
    */
   setStatus(status: StatusInput<StatusOf<K>>): Promise<void>;
   /** Merges by type; `lastTransitionTime` changes only with the condition's `status`. */

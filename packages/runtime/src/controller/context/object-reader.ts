@@ -14,7 +14,7 @@ import { listLive } from '../../client/live-list.ts';
 import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { withSelectorInLabels } from '../../object/label-selector.ts';
+import { withSelectorInLabels } from '../../object/list-selector.ts';
 import { keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isOwnedBy } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, resourceName, type ResourceKind } from '../../object/resource-kind.ts';
@@ -88,7 +88,7 @@ export class ObjectReader {
   }
 
   async #list<T extends KubeObject>(kind: ResourceKind<T>, query: ListQuery): Promise<readonly T[]> {
-    const { namespace, labels, index, ownerUid, from, signal } = withSelectorInLabels(query);
+    const { namespace, labels, index, ownerUid, from, signal } = withSelectorInLabels(query, 'ctx.list()', kind.kind);
     const { spec, client } = this.#options;
     const own = this.#own(kind);
     const scope = namespace === undefined ? {} : { namespace };

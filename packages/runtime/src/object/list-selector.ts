@@ -1,0 +1,103 @@
+/** The options `selector` and `labels` of a list, as one selector in query form. */
+import {
+  canonical,
+  isObject,
+  labelLimits,
+  type LostLimit,
+  reportLostLimits,
+  selectorOf,
+} from '@k8sop/builders/internal';
+import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
+import { formatSelector, isQualifiedName, namePatterns } from '@k8sop/builders/syntax';
+import { RuntimeError } from '../errors.ts';
+
+/** A `Selector` or `Labels`. The type is also a `V1LabelSelector`, because hand-written contexts read the option as one. */
+interface SelectorBuilder extends V1LabelSelector {
+  // oxlint-disable-next-line typescript/no-explicit-any -- the method of this name fits no other record
+  matchLabels?: Record<string, any>;
+  toJSON(): object;
+}
+
+/** The option of a list that accepts the value of a `LabelSelector()` field. */
+export interface SelectorOption {
+  /** `matchLabels` and `matchExpressions`, or a `Selector` or `Labels` builder, in addition to `labels`. `{}` matches every object. */
+  readonly selector?: V1LabelSelector | SelectorBuilder | undefined;
+}
+
+interface Query extends SelectorOption {
+  readonly labels?: string;
+  readonly index?: unknown;
+  readonly ownerUid?: string | undefined;
+}
+
+const none = 'To list nothing, skip the call';
+
+/**
+ * `query` with its `selector` added to its `labels`. `call` and `kind` are for messages.
+ * @throws RuntimeError `OPTION_INVALID` if the selector is malformed, or after `strict()` if a value is missing.
+ */
+export function withSelectorInLabels<Q extends Query>(query: Q, call: string, kind: string): Q {
+  const { labels } = query;
+  const reject = (message: string): never => {
+    throw new RuntimeError('OPTION_INVALID', `${kind}: ${message}`);
+  };
+  if (isObject(labels))
+    reject(
+      `${call} got ${JSON.stringify(labels)} as labels; pass a string such as 'app=web', or use the option selector`,
+    );
+  if (query.selector === undefined) {
+    reportLostLimits(kind, undefinedOptions(query, call), reject);
+    return query;
+  }
+  const selector = withoutBuilders(query.selector);
+  const problem = selectorProblem(selector);
+  if (problem !== undefined)
+    throw new RuntimeError('OPTION_INVALID', `selector ${JSON.stringify(selector)} is invalid: ${problem}`);
+  reportLostLimits(kind, lostLabels(query.selector, selector, call), reject);
+  return { ...query, labels: [labels, formatSelector(selector)].filter(Boolean).join() };
+}
+
+/** A builder has no enumerable field, and would read as the empty selector. */
+function withoutBuilders(selector: V1LabelSelector): V1LabelSelector {
+  const hasBuilder = [selector, selector.matchLabels].some(
+    (part: unknown) => isObject(part) && typeof part['toJSON'] === 'function',
+  );
+  return hasBuilder ? canonical(selectorOf(selector)) : selector;
+}
+
+/** An undefined label of a plain selector is not lost: it stays in the query, where it matches no real value. */
+function lostLabels(given: V1LabelSelector, selector: V1LabelSelector, name: string): readonly LostLimit[] {
+  return labelLimits({ name, none }, given).filter(
+    ({ detail: key = '', isLost }) => isLost(selector, selector) && !Object.hasOwn(selector.matchLabels ?? {}, key),
+  );
+}
+
+function undefinedOptions(query: Query, call: string): readonly LostLimit[] {
+  if ((query.labels ?? query.index ?? query.ownerUid) !== undefined) return [];
+  return Object.entries({ selector: '{}', labels: "''" })
+    .filter(([option]) => option in query)
+    .map(([option, all]) => ({
+      problem: `${call} got { ${option}: undefined }, so it returns every object`,
+      remedy: `${none}; to list all, pass ${option} ?? ${all}`,
+      byDefault: 'silent',
+    }));
+}
+
+/** A CRD does not check these rules, and the query form of a selector that breaks one would select other objects. */
+function selectorProblem({ matchLabels, matchExpressions, ...rest }: V1LabelSelector): string | undefined {
+  const [stray] = Object.keys(rest);
+  if (stray !== undefined) return `it has no field "${stray}"; put labels below matchLabels`;
+  const equalities = Object.entries(matchLabels ?? {}).map(([key, value]) => ({
+    key,
+    operator: 'In',
+    values: [value],
+  }));
+  for (const { key, operator, values = [] } of [...equalities, ...(matchExpressions ?? [])]) {
+    if (!isQualifiedName(key)) return `"${key}" is not a label key`;
+    const invalid = values.find((value) => value !== '' && !namePatterns.qualified.test(value));
+    if (invalid !== undefined) return `"${invalid}" is not a label value`;
+    const operators = values.length > 0 ? ['In', 'NotIn'] : ['Exists', 'DoesNotExist'];
+    if (!operators.includes(operator)) return `${key} needs In or NotIn with values, or Exists or DoesNotExist without`;
+  }
+  return undefined;
+}
