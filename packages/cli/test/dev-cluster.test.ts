@@ -2,6 +2,8 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import type { KubeObject } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
+import { Deployment, Node } from '@k8sop/builders/kinds';
+import { HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
 import { DevCluster } from '../src/commands/dev/dev-cluster.ts';
@@ -38,4 +40,17 @@ it.each([
   await restart(crdOf(change));
 
   expect(await cluster.customResources()).toHaveLength(left);
+});
+
+it('names the kind of each forbidden request, and .owns() only for a request that an apply sends', async () => {
+  await using cluster = await DevCluster.start();
+  await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: cluster.operatorKubeconfig }) });
+  const { signal } = new AbortController();
+  await expect(client.get(Deployment, { namespace: 'default', name: 'a' }, { signal })).rejects.toThrow('forbidden');
+  await expect(client.listPage(Node, { signal })).rejects.toThrow('forbidden');
+
+  expect(cluster.missingPermissions()).toEqual([
+    "get deployments.apps: it needs .owns(Deployment) if it applies such children, or else .uses(Deployment, ['get'])",
+    "list nodes: it needs .uses(Node, ['list'])",
+  ]);
 });

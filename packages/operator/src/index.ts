@@ -42,6 +42,7 @@ export {
   /** TypeBox's schema constructors, for the `spec` and `status` of `customResource`: `Type.Object({ image: Type.String() })`. */
   Type,
 } from 'typebox';
+export { strict } from '@k8sop/builders/internal';
 export { Duration } from './duration.ts';
 export {
   Action,

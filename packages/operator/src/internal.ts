@@ -41,3 +41,4 @@ export { replicatedReason, Unknowns } from './plan/simulation/unknowns.ts';
 export type { AdmissionReport } from './webhooks/admission/admission-report.ts';
 export { LocalRaft } from './testing/local-raft.ts';
 export { smallestObjects } from './testing/specs/spec-changes.ts';
+export { declarationOf } from './manifests/missing-declarations.ts';

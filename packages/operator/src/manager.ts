@@ -13,6 +13,7 @@ import {
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
 import { interceptedRun } from '@k8sop/builders/run-interception';
+import { noteCalls, noteUse, trackingCalls } from './discarded-calls.ts';
 import type { DeployOptions } from './manifests/deploy-options.ts';
 import type { Election } from './leader-election/election.ts';
 import type { Operator } from './operator.ts';
@@ -46,9 +47,9 @@ export class Manager {
 
   /** Describes a manager. `controllers` is for the class itself. */
   constructor(settings: ManagerSettings, controllers: readonly ManagedController[] = []) {
-    this.#settings = settings;
+    this.#settings = trackingCalls(settings);
     this.#controllers = controllers;
-    keepParts(this, { controllers, settings });
+    keepParts(this, { controllers, settings: this.#settings });
   }
 
   /**
@@ -67,6 +68,7 @@ export class Manager {
         `manager ${this.#settings.name}: ${spec.name} is added twice; give each controller of one kind its own name with .named()`,
       );
     }
+    noteUse({ ...spec, ...settings.process });
     return new Manager(this.#settings, [...this.#controllers, { spec, everywhere }]);
   }
 
@@ -126,6 +128,8 @@ export class Manager {
   }
 
   #with(change: Partial<ManagerSettings>): Manager {
-    return new Manager({ ...this.#settings, ...change }, this.#controllers);
+    const settings = { ...this.#settings, ...change };
+    noteCalls(this.#settings, settings);
+    return new Manager(settings, this.#controllers);
   }
 }

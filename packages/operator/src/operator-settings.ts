@@ -16,6 +16,7 @@ import {
   type PrometheusMetrics,
   RuntimeError,
 } from '@k8sop/runtime';
+import type { LimitedSpec } from './operator-limits.ts';
 import type { Election } from './leader-election/election.ts';
 import { conversionFailureOf, originalVersionOf } from './webhooks/conversion-annotations.ts';
 import type { AdmissionHandlers } from './webhooks/webhook-needs.ts';
@@ -87,7 +88,7 @@ export interface Use extends UseOptions {
 }
 
 /** A controller, with the settings that only its manifests need. */
-export interface DeployedSpec extends ControllerSpec, AdmissionHandlers {
+export interface DeployedSpec extends LimitedSpec, AdmissionHandlers {
   /** The argument of `.named()`. */
   readonly label?: string;
   readonly uses?: readonly Use[];

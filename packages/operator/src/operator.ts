@@ -36,8 +36,11 @@ import {
 } from '@k8sop/runtime';
 import type { Manifests } from '@k8sop/builders';
 import { interceptedRun } from '@k8sop/builders/run-interception';
+import { isObject } from '@k8sop/builders/internal';
 import { kindOf } from '@k8sop/builders/kinds';
 import { isDnsLabel, isQualifiedName } from '@k8sop/builders/syntax';
+import { noteCalls, trackingCalls } from './discarded-calls.ts';
+import { namespaceLimits, type OperatorLimit, scopeLimits, selectorLimit, useLimits } from './operator-limits.ts';
 import type { DeployOptions } from './manifests/deploy-options.ts';
 import type { Election } from './leader-election/election.ts';
 import {
@@ -103,8 +106,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /** Describes a controller of `kind`. `settings` is for the class itself. */
   constructor(kind: K, settings: OperatorSettings = defaultSettings(kind)) {
-    this.#settings = settings;
-    keepSettings(this, settings);
+    this.#settings = { ...settings, spec: trackingCalls(settings.spec) };
+    keepSettings(this, this.#settings);
   }
 
   /** The reconcile function, which moves the cluster toward an object's spec. It must be idempotent: it is called again whenever something changes. A second call replaces the first, with a warning. */
@@ -267,7 +270,10 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   ): this {
     assertWatchScope(kind, options);
     const watched = { ...options, kind, map } as unknown as WatchedKind;
-    return this.#with({ watches: [...this.#settings.spec.watches, watched] });
+    return this.#with(
+      { watches: [...this.#settings.spec.watches, watched] },
+      scopeLimits('.watches()', kind.kind, options),
+    );
   }
 
   /**
@@ -277,9 +283,11 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   uses(kind: AnyKind | KindsIn, verbs: readonly Verb[], options: UseOptions = {}): this {
     if (isKindsIn(kind)) {
       assertGroupVerbs(verbs);
-      return this.#with({ usedGroups: [...(this.#settings.spec.usedGroups ?? []), { ...options, ...kind, verbs }] });
+      const usedGroups = [...(this.#settings.spec.usedGroups ?? []), { ...options, ...kind, verbs }];
+      return this.#with({ usedGroups }, useLimits('kindsIn(…)', options));
     }
-    return this.#with({ uses: [...(this.#settings.spec.uses ?? []), { ...options, kind, verbs }] });
+    const uses = [...(this.#settings.spec.uses ?? []), { ...options, kind, verbs }];
+    return this.#with({ uses }, useLimits(kind.kind, options));
   }
 
   /** Which changes trigger a reconcile. Replaces the default, `desiredStateChanged`; the last call wins. */
@@ -289,7 +297,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /** Namespaces to watch, also for the kinds it owns and watches. @default all */
   namespaces(...names: readonly string[]): this {
-    return this.#with({ namespaces: [...new Set([...this.#settings.spec.namespaces, ...names])] });
+    const namespaces = [...new Set([...this.#settings.spec.namespaces, ...names])];
+    return this.#with({ namespaces }, namespaceLimits(names));
   }
 
   /**
@@ -297,7 +306,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * a namespace that stops matching keep their finalizer and children. Excludes `.namespaces()`. @default all namespaces
    */
   namespaceSelector(labels: string): this {
-    if (labels.trim() === '') {
+    assertQueryForm(labels, '.namespaceSelector()');
+    if ((labels ?? '').trim() === '') {
       throw new RuntimeError(
         'OPTION_INVALID',
         ".namespaceSelector(): the selector is empty; write it as in 'shard=a', or omit the call",
@@ -320,10 +330,12 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * finalizer and keeps its children; `.onDelete()` is not called for it.
    */
   selector(labels: string, fields?: string): this {
-    return this.#with({
+    assertQueryForm(labels, '.selector()');
+    const selection = {
       ...(labels === '' ? {} : { labelSelector: labels }),
       ...(fields === undefined ? {} : { fieldSelector: fields }),
-    });
+    };
+    return this.#with(selection, [selectorLimit]);
   }
 
   /**
@@ -440,9 +452,9 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     return interceptedRun(this) ?? runControllers(controllers, settings, options);
   }
 
-  #with(change: Partial<OperatorSettings['spec']>): this {
+  #with(change: Partial<OperatorSettings['spec']>, limits: readonly OperatorLimit[] = []): this {
     const { spec } = this.#settings;
-    return this.#changed({ spec: { ...spec, ...change } });
+    return this.#changed({ spec: { ...spec, ...change, limits: [...(spec.limits ?? []), ...limits] } });
   }
 
   #withHandler(name: 'reconcile' | 'onDelete', fn: unknown): this {
@@ -453,7 +465,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   #withRule(rule: AdmissionRule): Operator<K, Exclude<M, '.reconcile()'>> {
     const { rules = [] } = this.#settings.spec;
-    return this.#with({ rules: [...rules, rule] }) as unknown as Operator<K, Exclude<M, '.reconcile()'>>;
+    const limits = scopeLimits(`.${rule.type}()`, rule.kind.kind, rule);
+    return this.#with({ rules: [...rules, rule] }, limits) as unknown as Operator<K, Exclude<M, '.reconcile()'>>;
   }
 
   #withIdentity(change: Identity): this {
@@ -466,6 +479,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   #changed(change: Partial<OperatorSettings>): this {
     const settings = { ...this.#settings, ...change };
+    noteCalls({ ...this.#settings.spec, ...this.#settings.process }, { ...settings.spec, ...settings.process });
     return new Operator<K, M>(settings.spec.kind as K, settings) as this;
   }
 }
@@ -473,6 +487,14 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 function handlerOf(fn: unknown, call: string): unknown {
   if (typeof fn === 'function') return fn;
   throw new RuntimeError('OPTION_INVALID', `${call}: pass a function`);
+}
+
+function assertQueryForm(labels: unknown, call: string): void {
+  if (!isObject(labels)) return;
+  throw new RuntimeError(
+    'OPTION_INVALID',
+    `${call}: ${JSON.stringify(labels)} is not a string; write it as in 'app=web'`,
+  );
 }
 
 function ownedGroupsOf({ groups }: KindsIn, options: Omit<Owned, 'kind'>): KindsIn & Pick<Owned, 'deletable'> {

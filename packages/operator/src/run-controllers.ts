@@ -36,6 +36,8 @@ import {
 import { openDefaultLogger } from './default-logger.ts';
 import { exitOnUnhandledSignals, stopOnSignals } from './process-signals.ts';
 import { cachedWithoutController, hasWebhooks, reconciles, type RunningWebhooks } from './webhooks/webhook-needs.ts';
+import { warnOfDiscardedCalls } from './discarded-calls.ts';
+import { checkLimits } from './operator-limits.ts';
 
 exitOnUnhandledSignals(process); // on import: a program may take long to reach run()
 
@@ -66,8 +68,11 @@ export async function runControllers(
   if (controllers.length === 0) {
     throw new RuntimeError('OPTION_INVALID', `manager ${settings.name} has nothing to run; call .add(operator)`);
   }
+  const specs = controllers.map(({ spec }) => spec);
+  warnOfDiscardedCalls(specs, settings);
+  checkLimits(specs);
   const logger = unfailingLogger(settings.logger ?? openDefaultLogger(environment.logLevel));
-  for (const { spec } of controllers) warnOfIneffectiveCalls(spec, logger);
+  for (const spec of specs) warnOfIneffectiveCalls(spec, logger);
   const stop = new AbortController();
   const onAbort = (): void => stop.abort(signal?.reason);
   using _signals = stopOnSignals({

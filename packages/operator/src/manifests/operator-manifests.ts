@@ -27,6 +27,8 @@ import { withRecommendedLabels } from './recommended-labels.ts';
 import { withScopeAnnotations } from './scope-annotations.ts';
 import { withWebhooks } from './webhooks.ts';
 import { deploymentOf, statefulSetOf } from './workload.ts';
+import { warnOfDiscardedCalls } from '../discarded-calls.ts';
+import { checkLimits } from '../operator-limits.ts';
 
 export function operatorManifests(
   specs: readonly DeployedSpec[],
@@ -37,6 +39,8 @@ export function operatorManifests(
   if (first === undefined) {
     throw new RuntimeError('OPTION_INVALID', `manager ${options.name} has nothing to deploy; call .add(operator)`);
   }
+  warnOfDiscardedCalls(specs, settings);
+  checkLimits(specs);
   // Webhooks need two replicas, and those need an election if they reconcile. The running operator derives the same Lease.
   const election: ElectionNeeds | undefined =
     settings.election === undefined && hasWebhooks(specs) && specs.some(reconciles)

@@ -68,7 +68,7 @@ export function withWebhooks(
     new NetworkPolicy(service)
       .namespace(namespace)
       .podSelector({ app: name })
-      .allowIngress(new NetworkPolicyIngress().tcpPort(webhookPortOf(deployment))),
+      .allowIngress(new NetworkPolicyIngress().fromAnywhere().tcpPort(webhookPortOf(deployment))),
     rbacOf(specs, deployment, account, isExternal),
     isExternal
       ? certificatesOf(service, namespace, [webhookHost(name, namespace)])

@@ -3,6 +3,7 @@ import type { TracedRequest } from '@k8sop/apiserver';
 import * as builtIn from '@k8sop/builders/kinds';
 import { groupOf } from '@k8sop/builders/internal';
 import { type AnyKind, includesGroup } from '@k8sop/runtime';
+import { declarationOf, type MissingUse, usesCall } from '../manifests/missing-declarations.ts';
 import { type Permission, permissionsOf } from '../manifests/rbac.ts';
 import type { DeployedSpec, Verb } from '../operator-settings.ts';
 
@@ -27,10 +28,16 @@ const unseen: readonly Verb[] = ['bind', 'escalate'];
 /** `requests`: all that the operator sent. */
 export function reportRbac(specs: readonly DeployedSpec[], requests: readonly TracedRequest[]): RightsReport {
   const acts = requests.flatMap(actsOf);
-  const permissions = specs.flatMap(permissionsOf);
-  const beyond = acts.filter((act) => !permissions.some((permission) => allows(permission, act)));
   const unused = new Set(specs.flatMap((spec) => [...unusedCalls(spec, acts), ...unusedGroups(spec, acts)]));
-  return { missing: callsFor(beyond, permissions, specs), unused: [...unused] };
+  return { missing: missingCalls(specs, acts, usesCall), unused: [...unused] };
+}
+
+/** The `missing` of the report as advice, which also names `.owns()`. */
+export function missingDeclarations(
+  specs: readonly DeployedSpec[],
+  requests: readonly TracedRequest[],
+): readonly string[] {
+  return missingCalls(specs, requests.flatMap(actsOf), declarationOf);
 }
 
 function actsOf(request: TracedRequest): readonly Act[] {
@@ -61,11 +68,13 @@ function matchesResource(granted: string, resource: string): boolean {
   return granted === '*' || granted === resource || granted === resource.replace(/^[^/]+/, '*');
 }
 
-function callsFor(
-  acts: readonly Act[],
-  permissions: readonly Permission[],
+function missingCalls(
   specs: readonly DeployedSpec[],
+  all: readonly Act[],
+  callOf: (use: MissingUse) => string,
 ): readonly string[] {
+  const permissions = specs.flatMap(permissionsOf);
+  const acts = all.filter((act) => !permissions.some((permission) => allows(permission, act)));
   const isElsewhere = (act: Act): boolean =>
     permissions
       // No namespace extends `kindsIn` to a cluster-scoped kind.
@@ -79,13 +88,8 @@ function callsFor(
   const uses = [...byTarget.values()].flatMap(([act, ...more]) => {
     if (act === undefined) return [];
     const [plural = '', subresource] = act.resource.split('/');
-    return [
-      usesCall(
-        kindNameOf(plural, act.group, specs),
-        [act, ...more].map(({ verb }) => verb),
-        subresource,
-      ),
-    ];
+    const verbs = [act, ...more].map(({ verb }) => verb);
+    return [callOf({ kind: kindNameOf(plural, act.group, specs), verbs, subresource })];
   });
   return [...new Set([...namespaces, ...uses])];
 }
@@ -99,7 +103,7 @@ function unusedCalls({ owns, uses = [] }: DeployedSpec, acts: readonly Act[]): r
     ...owns.filter(({ kind }) => !did(kind, 'patch')).map(({ kind }) => `.owns(${kind.kind})`),
     ...uses.flatMap(({ kind, verbs, subresource }) => {
       const idle = verbs.filter((verb) => !unseen.includes(verb) && !did(kind, verb, subresource));
-      return idle.length === 0 ? [] : [usesCall(kind.kind, idle, subresource)];
+      return idle.length === 0 ? [] : [usesCall({ kind: kind.kind, verbs: idle, subresource })];
     }),
   ];
 }
@@ -125,15 +129,10 @@ function unusedGroups(
     ...usedGroups.flatMap(({ groups, verbs, subresource }) =>
       groups.flatMap((group) => {
         const idle = verbs.filter((verb) => !did(group, verb, subresource));
-        return idle.length === 0 ? [] : [usesCall(`kindsIn('${group}')`, idle, subresource)];
+        return idle.length === 0 ? [] : [usesCall({ kind: `kindsIn('${group}')`, verbs: idle, subresource })];
       }),
     ),
   ];
-}
-
-function usesCall(kind: string, verbs: readonly string[], subresource?: string): string {
-  const list = [...new Set(verbs)].map((verb) => `'${verb}'`).join(', ');
-  return `.uses(${kind}, [${list}]${subresource === undefined ? '' : `, { subresource: '${subresource}' }`})`;
 }
 
 /** The kind's name, or its plural if the kind is unknown here. */

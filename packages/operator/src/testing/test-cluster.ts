@@ -21,6 +21,8 @@ import { LocalRaft } from './local-raft.ts';
 import { MovableClock } from './movable-clock.ts';
 import { kindsOf } from './rbac-report.ts';
 import { TestObjects } from './test-objects.ts';
+import { warnOfDiscardedCalls } from '../discarded-calls.ts';
+import { checkLimits } from '../operator-limits.ts';
 
 /** Options of `testOperator`. */
 export interface TestOptions {
@@ -32,7 +34,8 @@ export interface TestOptions {
   /** CustomResourceDefinitions of kinds that do not carry theirs, as `k8sop-manifests import crds.yaml` writes them. */
   readonly definitions?: readonly Manifestable<KubeObject>[];
   /**
-   * `manifests`: the operator has only the RBAC permissions that `operator.manifests()` grants, so a test in which it needs more fails. @default 'all'
+   * `manifests`: the operator has only the RBAC permissions that `operator.manifests()` grants, so a test in which it needs more fails.
+   * @default all permissions, and a warning at the end of the test if it needed more
    */
   readonly rights?: 'all' | 'manifests';
   /**
@@ -76,6 +79,8 @@ export async function startTestCluster<K extends AnyKind>(
   const { kinds = [], definitions = [], rights = 'all', workloads = false, within = '4s', installed } = options;
   const { controllers, settings } = partsOf(operator);
   const specs = controllers.map(({ spec }) => spec);
+  warnOfDiscardedCalls(specs, settings);
+  checkLimits(specs);
   const withinMs = parseDuration(within, 'within');
   const manifests = async (): Promise<readonly KubeObject[]> =>
     (installed === undefined ? await manifestsOf(operator) : (installed.manifests ??= await manifestsOf(operator)))

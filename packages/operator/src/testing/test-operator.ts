@@ -4,6 +4,7 @@
  */
 import { emitWarning } from 'node:process';
 import type { ApiServer } from '@k8sop/apiserver';
+import { warnOnce } from '@k8sop/builders/internal';
 import type { GoDuration } from '@k8sop/builders/syntax';
 import {
   type AnyKind,
@@ -19,7 +20,7 @@ import type { Operator } from '../operator.ts';
 import { partsOf } from '../operator-settings.ts';
 import type { Interference } from './operator-client.ts';
 import { OperatorProcess } from './operator-process.ts';
-import { reportRbac, type RightsReport } from './rbac-report.ts';
+import { missingDeclarations, reportRbac, type RightsReport } from './rbac-report.ts';
 import { startTestCluster, type TestCluster, type TestOptions } from './test-cluster.ts';
 import type { ObjectOptions, WaitOptions } from './test-objects.ts';
 
@@ -97,7 +98,24 @@ export async function testOperator<K extends AnyKind>(
   options: TestOptions = {},
 ): Promise<OperatorTest> {
   const first = instanceOf(operator);
-  return runOperator(await startTestCluster(first, options), first, operator).t;
+  const { t } = runOperator(await startTestCluster(first, options), first, operator);
+  if (options.rights !== undefined) return t;
+  return {
+    ...t,
+    async [Symbol.asyncDispose]() {
+      warnOfMissingRbac(first, t.api);
+      await t[Symbol.asyncDispose]();
+    },
+  };
+}
+
+function warnOfMissingRbac(operator: object, api: ApiServer): void {
+  const { controllers, settings } = partsOf(operator);
+  const specs = controllers.map(({ spec }) => spec);
+  const missing = missingDeclarations(specs, api.trace.requests({ user: 'operator' }));
+  if (missing.length === 0) return;
+  const message = `${settings.name}: the RBAC of its manifests would forbid requests of this test. Add ${missing.join('; add ')}. If you grant them elsewhere, pass { rights: 'all' } to testOperator`;
+  warnOnce('K8SOP_MISSING_RBAC', message, message);
 }
 
 export function instanceOf<K extends AnyKind>(source: OperatorSource<K>): Operator<K, never> | Manager {

@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
 import * as builtIn from '@k8sop/builders/kinds';
+import { declarationOf } from '@k8sop/operator/plan';
 import { type AnyKind, controllerName, HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 
@@ -28,6 +29,11 @@ function kindsOf(crd: KubeObject): readonly (AnyKind & { readonly storage: boole
   const { group, scope, names, versions } = (crd as unknown as Crd).spec;
   const namespaced = scope === 'Namespaced';
   return versions.map(({ name, storage }) => ({ apiVersion: `${group}/${name}`, ...names, namespaced, storage }));
+}
+
+function builtInKinds(): readonly AnyKind[] {
+  const tokens = Object.entries(builtIn).filter(([name, value]) => 'plural' in value && value.kind === name);
+  return tokens.map(([, token]) => token as AnyKind);
 }
 
 function identityOf({ apiVersion, kind, plural, namespaced }: AnyKind): string {
@@ -177,8 +183,7 @@ export class DevCluster implements AsyncDisposable {
 
   /** All objects of built-in kinds, except events. */
   async builtInObjects(): Promise<readonly KubeObject[]> {
-    const tokens = Object.entries(builtIn).filter(([name, value]) => 'plural' in value && value.kind === name);
-    return this.#list(tokens.map(([, token]) => token as AnyKind).filter(({ kind }) => kind !== 'Event'));
+    return this.#list(builtInKinds().filter(({ kind }) => kind !== 'Event'));
   }
 
   /** Skips the kinds that cannot be listed, such as TokenReview or a CRD that the user deleted. */
@@ -213,9 +218,19 @@ export class DevCluster implements AsyncDisposable {
       .map(({ verb, what, namespace, name }) => `${verb} ${what} ${[namespace, name].filter(Boolean).join('/')}`);
   }
 
-  /** The requests that RBAC denied to the operator, such as `get secrets`. */
+  /** For each resource, the requests that RBAC denied to the operator, and the call that grants them. */
   missingPermissions(): readonly string[] {
-    return [...new Set(this.#requests((code) => code === 403).map(({ verb, what }) => `${verb} ${what}`))];
+    const kinds = [...this.#kinds.values(), ...builtInKinds()];
+    const denied = Map.groupBy(
+      this.#requests((code) => code === 403),
+      ({ what }) => what,
+    );
+    return [...denied].map(([what, requests]) => {
+      const [resource = '', subresource] = what.split('/');
+      const kind = kinds.find((known) => controllerName(known) === resource)?.kind ?? resource;
+      const verbs = [...new Set(requests.map(({ verb }) => verb))];
+      return `${verbs.join(', ')} ${what}: it needs ${declarationOf({ kind, subresource, verbs })}`;
+    });
   }
 
   #requests(wanted: (code: number) => boolean) {

@@ -80,10 +80,7 @@ function interruption(): AbortSignal {
 function assertSucceeded(cluster: DevCluster, result: Settled, skippedCount: number): void {
   const missing = cluster.missingPermissions();
   if (missing.length > 0) {
-    throw new CommandError(
-      'DEV_FAILED',
-      `the operator has no RBAC permission to ${missing.join(', ')}; declare it, as in .uses(Secret, ['get'])`,
-    );
+    throw new CommandError('DEV_FAILED', `the operator has no RBAC permission to ${missing.join('; nor to ')}`);
   }
   if (result === 'failed') throw new CommandError('DEV_FAILED', 'a reconcile failed; see the error above');
   if (skippedCount > 0)

@@ -1,0 +1,73 @@
+/** The calls that should narrow what an operator watches or may do. They are judged when it starts, and when its manifests are made. */
+import { type Limit, reportLostLimits } from '@k8sop/builders/internal';
+import { isDnsLabel } from '@k8sop/builders/syntax';
+import { type ControllerSpec, RuntimeError } from '@k8sop/runtime';
+
+export type OperatorLimit = Limit<ControllerSpec>;
+
+export interface LimitedSpec extends ControllerSpec {
+  readonly limits?: readonly OperatorLimit[];
+}
+
+/** For a limit that no later call can repair. */
+const always = (): boolean => true;
+
+/** @throws RuntimeError `OPTION_INVALID` after `strict()` */
+export function checkLimits(specs: readonly LimitedSpec[]): void {
+  for (const spec of specs) {
+    const lost = (spec.limits ?? []).filter((limit) => limit.isLost(spec, spec));
+    reportLostLimits(spec.name, lost, (message) => {
+      throw new RuntimeError('OPTION_INVALID', `${spec.name}: ${message}`);
+    });
+  }
+}
+
+export function namespaceLimits(names: readonly unknown[]): readonly OperatorLimit[] {
+  const remedy = 'Pass one name per argument. To watch nothing, do not run the operator; to watch all, omit the call';
+  const noName: OperatorLimit = {
+    problem: '.namespaces() got no name, so the operator acts in all namespaces',
+    remedy,
+    isLost: ({ namespaces, namespaceSelector }) => namespaces.length === 0 && namespaceSelector === undefined,
+  };
+  if (names.length === 0) return [noName];
+  return names
+    .filter((name) => typeof name !== 'string' || !isDnsLabel(name))
+    .map((name) => ({
+      problem: name
+        ? '.namespaces() got a value that is no name of a namespace, so the operator reconciles nothing there'
+        : '.namespaces() got an empty value, as from an unset variable, so the operator watches all namespaces or none',
+      detail: JSON.stringify(name) ?? 'undefined',
+      remedy,
+      isLost: always,
+    }));
+}
+
+export const selectorLimit: OperatorLimit = {
+  problem: '.selector() got no selector, so the operator reconciles every object of its kind',
+  remedy: 'To reconcile nothing, do not run the operator; to reconcile all, omit the call',
+  isLost: ({ labelSelector, fieldSelector }) => `${labelSelector ?? ''}${fieldSelector ?? ''}`.trim() === '',
+};
+
+export function useLimits(target: string, options: { readonly names?: readonly string[] }): readonly OperatorLimit[] {
+  if (!('names' in options) || [...(options.names ?? [])].some((name) => name !== undefined)) return [];
+  const limit = {
+    problem: '.uses() got no name in its option names, so it grants every object of the kind',
+    detail: target,
+    remedy: 'To grant nothing, omit the call; to grant all, omit the option',
+    isLost: always,
+  };
+  return [limit];
+}
+
+/** For the options of `.watches()`, `.validate()` and `.mutate()`. Correct programs often pass an optional value here. */
+export function scopeLimits(call: string, target: string, options: object): readonly OperatorLimit[] {
+  return Object.entries(options)
+    .filter(([name, value]) => ['labels', 'namespaces', 'namespaceSelector'].includes(name) && value === undefined)
+    .map(([name]) => ({
+      problem: `${call} got { ${name}: undefined }, so that option excludes no object`,
+      detail: target,
+      remedy: 'To select nothing, omit the call; to select all, omit the option',
+      byDefault: 'silent',
+      isLost: always,
+    }));
+}

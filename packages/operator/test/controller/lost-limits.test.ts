@@ -1,0 +1,248 @@
+/** Invariant `no-silent-all`, for operators and their handlers. */
+import {
+  ConfigMap,
+  Container,
+  Deployment,
+  Labels,
+  NetworkPolicy,
+  Pod,
+  PolicyRule,
+  Role,
+  Secret,
+  Selector,
+} from '@k8sop/builders';
+import {
+  customResource,
+  type HandlerContext,
+  kindsIn,
+  type KubeObject,
+  LeaseElection,
+  type ListOptions,
+  Manager,
+  Operator,
+  RaftConfig,
+  strict,
+  Type,
+} from '@k8sop/operator';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { captureWarnings } from '../../../builders/test/process-warnings.ts';
+import { CapturedLog } from '../running-operator.ts';
+import { testOperator } from '../test-operator.ts';
+
+const missing = undefined as never;
+const spec = Type.Object({ secrets: Type.Array(Type.String()) });
+const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec });
+const site = (...secrets: string[]) => Site.manifest('shop', { spec: { secrets } });
+const sites = (reconcile = async (_ctx: HandlerContext<typeof Site>) => {}) => new Operator(Site).reconcile(reconcile);
+const nothing = () => [];
+
+describe('the scope of an operator', () => {
+  it.each([
+    ['.namespaces()', sites().namespaces()],
+    ['.namespaces()', sites().namespaces(missing)],
+    ['.namespaces()', sites().namespaces('')],
+    ['.namespaces()', sites().namespaces('a,b')],
+    ['.selector()', sites().selector('')],
+    ['.selector()', sites().selector(' ', '')],
+    ['.selector()', sites().selector('a=b').selector(missing)],
+    ['.uses()', sites().uses(Secret, ['get'], { names: [] })],
+    ['.uses()', sites().uses(kindsIn('apps'), ['get'], { names: missing })],
+  ])('gets a warning if %s limits nothing, and an error after strict() (%#)', async (call, operator) => {
+    const warnings = captureWarnings();
+    await using _t = await testOperator(operator);
+    expect(warnings).toEqual([expect.stringContaining(call)]);
+    strict();
+    await expect(operator.manifests()).rejects.toThrow(call);
+    await expect(testOperator(operator)).rejects.toThrow(call);
+    await expect(new Manager({ name: 'a' }).add(operator).run({ kubeconfig: 'absent' })).rejects.toThrow(call);
+  });
+
+  it('is reported exactly if its calls have left it cluster-wide', async () => {
+    const lists = fc.array(fc.subarray(['a', 'b']), { minLength: 1, maxLength: 3 });
+    const property = fc.asyncProperty(lists, async (calls) => {
+      const warnings = captureWarnings();
+      const { objects } = await calls.reduce((one, names) => one.namespaces(...names), sites()).manifests();
+      expect(warnings).toHaveLength(objects.filter(({ kind }) => kind === 'ClusterRole').length);
+    });
+    await fc.assert(property, { numRuns: 30 });
+  });
+
+  it.each([
+    ['.watches()', sites().watches(Secret, nothing, { namespaces: missing })],
+    ['.mutate()', sites().mutate(Pod, { on: ['CREATE'], labels: missing }, () => {})],
+    ['.validate()', sites().validate(Pod, { on: ['CREATE'], namespaceSelector: missing }, nothing)],
+  ])('accepts an undefined option of %s only without strict()', async (call, operator) => {
+    const warnings = captureWarnings();
+    await operator.manifests();
+    expect(warnings).toEqual([]);
+    strict();
+    await expect(operator.manifests()).rejects.toThrow(call);
+  });
+
+  it.each([
+    ['a field selector alone', sites().selector('', 'metadata.name=shop')],
+    ['a selector in place of namespaces', sites().namespaces().namespaceSelector('team=a')],
+    ['webhooks and a Lease', sites().validate(nothing)],
+    ['Raft', sites().withLeaderElection(new RaftConfig('a').serviceName('peers').certificates('managed'))],
+  ])('gives the same manifests after strict(), with %s', async (_, operator) => {
+    const warnings = captureWarnings();
+    const { objects } = await operator.manifests();
+    strict();
+    expect((await operator.manifests()).objects).toEqual(objects);
+    expect(warnings).toEqual([]);
+  });
+
+  it.each(['selector', 'namespaceSelector'])('rejects a builder in .%s(), which takes a string', (call) => {
+    expect(() => Object(sites())[call](new Selector().insert('a', 'b'))).toThrow("write it as in 'app=web'");
+  });
+});
+
+describe('a discarded call', () => {
+  it.each([
+    ['withLeaderElection', new LeaseElection('sites')],
+    ['namespaces', 'a'],
+    ['namespaceSelector', 'a=b'],
+    ['selector', 'a=b'],
+    ['adoptExisting', false],
+    ['onDelete', async () => {}],
+    ['validate', nothing],
+    ['validate', Pod, { on: ['CREATE'] }, nothing],
+    ['mutate', Pod, { on: ['CREATE'] }, () => {}],
+  ])('of .%s() gets a warning that names it, and no error after strict()', async (call, ...args) => {
+    const warnings = captureWarnings();
+    strict();
+    const operator = sites();
+    Object(operator)[call](...args);
+    await operator.owns(ConfigMap).manifests();
+    expect(warnings).toEqual([expect.stringContaining(`.${call}() has no effect`)]);
+  });
+
+  it('is found on a Manager, and on its operators', async () => {
+    const warnings = captureWarnings();
+    const operator = sites();
+    operator.namespaces('a');
+    const manager = new Manager({ name: 'all' }).add(operator);
+    manager.withLeaderElection(new LeaseElection('all'));
+    await manager.manifests();
+    expect(warnings).toEqual([expect.stringContaining('.namespaces()'), expect.stringMatching(/^all: .withLeader/)]);
+  });
+
+  it('is not suspected in variants that have the setting, or that have been used', async () => {
+    const warnings = captureWarnings();
+    const base = sites();
+    const [first, second] = [base.namespaces('a'), base.namespaceSelector('a=b'), base.probes(false)];
+    await first.manifests();
+    await second.manifests();
+    await new Manager({ name: 'all' }).add(base).add(base.named('b').selector('a=b')).manifests();
+    expect(warnings).toEqual([]);
+  });
+});
+
+describe('a list', () => {
+  /** The names that `ctx.list` returns for each of the options, or its error. */
+  async function listed(...queries: readonly ListOptions[]): Promise<unknown> {
+    const { promise, resolve } = Promise.withResolvers();
+    const namesOf = (objects: readonly KubeObject[]) => objects.map(({ metadata }) => metadata.name).join();
+    const operator = sites(async (ctx) => {
+      resolve(await Promise.all(queries.map((query) => ctx.list(ConfigMap, query).then(namesOf, String))));
+    }).owns({ kind: ConfigMap, metadataOnly: false });
+    const definitions = [new ConfigMap('draft').label('scratch', 'true'), new ConfigMap('settings')];
+    await using t = await testOperator(operator, { definitions });
+    await t.apply(site());
+    return await promise;
+  }
+
+  it.each(['cache', 'live'] as const)('from %s honours a Selector or Labels builder', async (from) => {
+    const labels = new Labels().insert('scratch', 'true');
+    const selectors = [labels, { matchLabels: labels as never }, new Selector().matchExpression('scratch', 'Exists')];
+    expect(await listed(...selectors.map((selector) => ({ selector, from })))).toEqual(['draft', 'draft', 'draft']);
+  });
+
+  it('rejects a builder as labels, and names the option for it', async () => {
+    expect(await listed({ labels: new Labels() as never })).toEqual([
+      expect.stringContaining('use the option selector'),
+    ]);
+  });
+
+  const unlimited = [{ selector: undefined }, { labels: missing }, { selector: new Labels().insert('a', undefined) }];
+
+  it('warns of an undefined label, and not of an undefined option', async () => {
+    const warnings = captureWarnings();
+    expect(await listed(...unlimited)).toEqual(unlimited.map(() => 'draft,settings'));
+    expect(warnings).toEqual([expect.stringContaining('ctx.list() got an undefined label')]);
+  });
+
+  it('returns everything after strict() only if the handler asks for that', async () => {
+    captureWarnings();
+    strict();
+    expect(await listed(...unlimited)).toEqual(unlimited.map(() => expect.stringContaining('ctx.list() got')));
+    expect(await listed({}, { selector: {} }, { labels: '' })).toEqual(Array(3).fill('draft,settings'));
+  });
+});
+
+it('applies the labels of a Selector builder inside a plain manifest, and their changes', async () => {
+  const operator = sites(async (ctx) => {
+    const podSelector = new Selector().insert('app', ctx.resource.spec.secrets[0]) as never;
+    await ctx.apply(NetworkPolicy.manifest('db', { spec: { podSelector } }));
+  }).owns(NetworkPolicy);
+  await using t = await testOperator(operator.adoptFrom({ fieldManagers: ['earlier'] }));
+  for (const app of ['a', 'b']) {
+    await t.apply(site(app));
+    await t.idle();
+    expect((await t.get(NetworkPolicy, 'db'))?.spec?.podSelector).toEqual({ matchLabels: { app } });
+  }
+});
+
+describe('after strict(), when the last name leaves a list', () => {
+  const read = new PolicyRule().coreApi().resources(['secrets']).verbs(['get']);
+  const unlessEmpty = (names: string[]) => (names.length > 0 ? read.resourceNames(names) : undefined);
+
+  async function withoutLastName(ruleOf: (names: string[]) => PolicyRule | undefined, log: CapturedLog) {
+    captureWarnings();
+    strict();
+    const operator = sites((ctx) => ctx.apply(new Role('a').rule(ruleOf(ctx.resource.spec.secrets))).then(() => {}));
+    const t = await testOperator(operator.owns(Role).logger(log.logger()));
+    await t.apply(site('db'));
+    await t.until(Role, 'a');
+    await t.apply(site());
+    return t;
+  }
+
+  it('the error says that the earlier Role still grants its access', async () => {
+    const log = new CapturedLog();
+    await using t = await withoutLastName((names) => read.resourceNames(names), log);
+    await log.logged((line) => /was not written, so an earlier one .* still grants/.test(String(line['err'])));
+    expect((await t.get(Role, 'a'))?.rules).toMatchObject([{ resourceNames: ['db'] }]);
+  });
+
+  it('a handler that omits the rule revokes it', async () => {
+    await using t = await withoutLastName(unlessEmpty, new CapturedLog());
+    await t.until(Role, 'a', ({ rules }) => expect(rules?.[0]).toBeUndefined());
+  });
+});
+
+describe('testOperator', () => {
+  const deploying = sites(
+    async (ctx) => void (await ctx.apply(new Deployment('a').container(new Container('a', 'a:1')))),
+  );
+
+  it.each([
+    [
+      'names .owns() and the kind that the manifests lack',
+      deploying,
+      missing,
+      [expect.stringContaining('Add .owns(Deployment)')],
+    ],
+    ['is silent if the manifests grant each request', deploying.owns(Deployment), missing, []],
+    ["is silent with rights: 'all'", deploying, 'all' as const, []],
+  ])('%s', async (_, operator, rights, expected) => {
+    const warnings = captureWarnings();
+    {
+      await using t = await testOperator(operator, { rights });
+      await t.apply(site());
+      await t.until(Deployment, 'a');
+    }
+    expect(warnings).toEqual(expected);
+  });
+});
