@@ -20,17 +20,20 @@ interface Sample {
   readonly start: 'operator' | { readonly script: string };
   /** The last step of the printed instructions. */
   readonly next: string;
+  /** The module that calls `strict()`, which tests, commands and pods all load. A sample without builders has none. */
+  readonly strictIn?: string;
 }
 
 /** The default sample. All projects get its TypeScript and test configuration. */
 const template = 'webapp-operator';
 /** The sample that lists the separate packages which the template needs in place of `k8sop`. */
 const separateTemplate = 'sidecar-injector';
+const operator: Sample = { start: 'operator', next: 'npm run dev', strictIn: 'src/operator.ts' };
 const samples: Readonly<Record<string, Sample>> = {
-  [template]: { start: 'operator', next: 'npm run dev' },
-  'ha-webapp-operator': { start: 'operator', next: 'npm run dev' },
-  'sidecar-injector': { start: 'operator', next: 'npm run dev' },
-  manifests: { start: { script: 'k8sop-manifests src/main.ts' }, next: 'npm start' },
+  [template]: operator,
+  'ha-webapp-operator': operator,
+  'sidecar-injector': operator,
+  manifests: { start: { script: 'k8sop-manifests src/main.ts' }, next: 'npm start', strictIn: 'src/shop.ts' },
   'replicated-kv': { start: { script: 'node src/main.ts' }, next: 'cat README.md' },
 };
 
@@ -109,6 +112,7 @@ async function create(args: readonly string[], output: Output, origin: Origin): 
   try {
     await writeProject(scratch, { ...sample, name, from: values.sample, ha: values.ha }, origin);
     if (own !== undefined) await replaceSources(scratch, own);
+    if (sample.strictIn !== undefined) await addStrict(join(scratch, sample.strictIn));
     if (origin.isSeparate) await moveToSeparatePackages(scratch);
     origin.complete?.(scratch);
     await rename(scratch, folder);
@@ -165,6 +169,15 @@ async function dependenciesOf(folder: string, sample: string, origin: Origin): P
   };
 }
 
+/** The samples lack the call, because it holds for a whole process, and the repository's tests import them. */
+async function addStrict(file: string): Promise<void> {
+  const call = 'strict(); // a missing value or an empty list is an error where it would mean "all"';
+  const text = (await readFile(file, 'utf8'))
+    .replace(/ }(?= from 'k8sop(\/builders)?';)/, ', strict }')
+    .replace(/(^import [^;]*;\n)+/m, `$&\n${call}\n`);
+  await writeFile(file, text);
+}
+
 /** Runs after all other steps, because they write and match imports of `k8sop`. */
 async function moveToSeparatePackages(folder: string): Promise<void> {
   const textFiles = (await filesOf(folder, ['.'])).filter((file) => !file.endsWith('.tgz'));
@@ -208,6 +221,7 @@ function adapted(file: string, original: string, { name, from, ha }: Project): s
     return text
       .replace(/\n## In this repository\n[^]*/, '')
       .replace(/^A copy of this folder (.+\n)+\n/m, '')
+      .replace(/^In a copy, call `strict\(\)` in (`.*?`), as `k8sop new` does\./m, '$1 calls `strict()`.')
       .replace(/^npm install .*/m, 'npm install')
       .replaceAll(/\[([^\]]*)\]\(\.\.\/[^)]*\)/g, '$1');
   }
