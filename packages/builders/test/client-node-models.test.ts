@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import * as builders from '../src/index.ts';
 
 const { Deployment, LimitRange, NetworkPolicy, Service, Volume } = builders;
+const tokens = { ...builders };
 const metadata = { name: 'web', creationTimestamp: new Date(0) };
 const converted = { name: 'web', creationTimestamp: '1970-01-01T00:00:00.000Z' };
 
@@ -55,7 +56,7 @@ describe('from()', () => {
   it.each(Object.keys(wrapped) as (keyof typeof wrapped)[])(
     'supplies the identity of a %s, and converts its Dates',
     (kind) => {
-      expect(wrapped[kind].unchecked()).toEqual({ apiVersion: builders[kind].apiVersion, kind, metadata: converted });
+      expect(wrapped[kind].unchecked()).toEqual({ apiVersion: tokens[kind].apiVersion, kind, metadata: converted });
     },
   );
 

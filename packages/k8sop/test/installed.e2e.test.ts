@@ -191,7 +191,7 @@ describe('the installed package k8sop', () => {
       expect(await readdir(join(project.folder, 'begun'))).toEqual(await readdir(folder()));
     });
 
-    // `separate-packages.e2e.test.ts` runs the tests of such a project.
+    // `separate-packages.e2e.test.ts` takes such a project through its steps.
     it('writes an operator that compiles', async () => {
       expect(await compile(folder())).toEqual(onlyVitestMissing);
     });

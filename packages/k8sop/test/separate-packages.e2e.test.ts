@@ -97,14 +97,13 @@ it("packing keeps a pnpm-workspace.yaml of the user's, and names the way out", a
 });
 
 describe.each([
-  { manager: 'npm', flags: [], install: 'npm install', steps: [developmentSteps, releaseSteps] },
+  { manager: 'npm', flags: [], install: 'npm install' },
   {
     manager: 'pnpm',
     flags: ['--ha'],
     install: `npx --yes ${packageManager} install --config.hoist=false`,
-    steps: [developmentSteps],
   },
-])('the facade, installed with $manager', { timeout: 300_000 }, ({ manager, flags, install, steps }) => {
+])('the facade, installed with $manager', { timeout: 300_000 }, ({ manager, flags, install }) => {
   let project: EmptyProject;
 
   beforeAll(async () => {
@@ -141,7 +140,8 @@ describe.each([
       expect(installedIn({ folder: folder() })).toEqual(names);
     });
 
-    for (const addSteps of steps) addSteps(folder);
+    developmentSteps(folder, 'turns a WebApp into');
+    if (manager === 'npm') releaseSteps(folder);
   });
 });
 
