@@ -9,7 +9,8 @@ import { assertRestoreFinished } from './restore-marks.ts';
 export type BackupSource = Pick<LogStore, 'load' | 'read' | 'openSnapshot'>;
 
 const blockBytes = 256 * 1024;
-const blockEntries = 4_096;
+/** Larger blocks of small entries survive garbage collections, which costs over 100 MB of memory. */
+const blockEntries = 256;
 
 /**
  * Streams a backup of a store on which no node runs. The backup has the snapshot and all entries after it, also those above the commit
