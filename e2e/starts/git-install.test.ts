@@ -1,11 +1,11 @@
 /**
  * Installing from this repository's git URL, where the package manager clones and builds it and leaves no build tools
- * behind, and starting a project in a fresh clone.
+ * behind, and starting a project in a fresh clone. `packages/k8sop/test/git-install.e2e.test.ts` has the install with pnpm.
  */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { checkout, EmptyProject, mustRun, pnpm } from '../../packages/cli/test/empty-project.ts';
+import { checkout, EmptyProject, mustRun } from '../../packages/cli/test/empty-project.ts';
 import { quickStart, useInstalled } from '../../packages/k8sop/test/new-operator.ts';
 
 const reconciled = 'patch deployments.apps default/shop';
@@ -16,23 +16,6 @@ it('npm installs the package from a git URL', { timeout: 600_000 }, async () => 
   expect(await useInstalled(project)).toContain(reconciled);
   const megabytes = Number.parseInt(await mustRun(project.folder, 'du', '-sm', 'node_modules'), 10);
   expect(megabytes).toBeLessThan(150);
-});
-
-it('pnpm installs it too, once its build is allowed', { timeout: 600_000 }, async () => {
-  await using project = await EmptyProject.create();
-  await using repository = await EmptyProject.create();
-  const clone = join(repository.folder, 'clone');
-  await mustRun(repository.folder, 'git', 'clone', '--quiet', checkout, clone);
-  // pnpm would download the version that is pinned here and check its signature, which not every registry serves.
-  const manifest = join(clone, 'package.json');
-  const lines = (await readFile(manifest, 'utf8')).split('\n');
-  await writeFile(manifest, lines.filter((line) => !line.includes('"packageManager"')).join('\n'));
-  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
-  await mustRun(clone, 'git', ...author, 'commit', '--quiet', '--all', '--message', 'take any pnpm');
-  const url = `git+file://${clone}#${(await mustRun(clone, 'git', 'rev-parse', 'HEAD')).trim()}`;
-  await project.write('pnpm-workspace.yaml', `allowBuilds:\n  "k8sop@${url}": true\n`);
-  await pnpm(project.folder, 'add', url);
-  expect(await useInstalled(project)).toContain(reconciled);
 });
 
 it("a fresh clone starts a project with the README's command, although npx may not install", {
