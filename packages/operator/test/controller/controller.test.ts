@@ -458,3 +458,13 @@ const NAMES = [
   'k8sop_reconcile_stuck',
   'k8sop_event_loop_lag_seconds',
 ];
+
+it('gives the reconcile that adds the finalizer the same annotations as the next one', async () => {
+  const seen = new Tally<object>();
+  await using t = await testOperator(webApps(async (ctx) => seen.add(ctx.annotations)).withFinalizer());
+  const annotations = { team: 'a', 'kubectl.kubernetes.io/last-applied-configuration': '{}' };
+  await t.apply({ ...webApp('a'), metadata: { name: 'a', annotations } } as WebAppObject);
+  await seen.atLeast(1);
+  await t.advance('6m');
+  expect(await seen.atLeast(2)).toEqual([{ team: 'a' }, { team: 'a' }]);
+});

@@ -34,6 +34,13 @@ export function project<T extends KubeObject>(object: T, projection: Projection)
   return projection.freeze ? freezeDeep(projected) : projected;
 }
 
+/** A response with the annotations that the cache has for it. */
+export function withCachedAnnotations(object: KubeObject): KubeObject {
+  const { metadata } = object;
+  if (metadata.annotations?.[lastApplied] === undefined) return object;
+  return { ...object, metadata: { ...metadata, ...annotationsWithout(metadata.annotations) } };
+}
+
 /** Whether a cache of whole objects has the stored value at this path. */
 export function isCachedPath([top, field, name]: readonly string[]): boolean {
   if (top !== 'metadata') return true;

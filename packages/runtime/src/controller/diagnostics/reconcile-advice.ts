@@ -138,5 +138,5 @@ function immutableRemedy(kind: ResourceKind): string {
       "Those need 'replace', which stops all pods together, and deletes their claims under whenDeleted: Delete"
     );
   }
-  return "ctx.apply(child, { onImmutable: 'replace' }) would delete the child and its dependents, such as pods, and recreate only what the manifest holds";
+  return "ctx.apply(child, { onImmutable: 'replace' }) would delete the child and its dependents, such as pods, and recreate only what the manifest holds; a Job would run again";
 }

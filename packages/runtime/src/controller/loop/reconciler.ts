@@ -8,6 +8,7 @@ import { conditionsOf } from '../../object/conditions.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, type ObjectKey, parseKey } from '../../object/object-key.ts';
 import type { Action } from './action.ts';
+import { withCachedAnnotations } from '../../cache/projection.ts';
 import { adoptFields } from '../children/adopted-fields.ts';
 import { KeptChildren } from '../children/kept-children.ts';
 import { mayHoldUnseen } from '../controller-spec.ts';
@@ -131,7 +132,9 @@ export class Reconciler {
         ? adopted
         : await ensureFinalizer(this.#environment, kind, adopted, finalizer, write, selectionMark(spec));
     const outdated = finalizers.filter((name) => name !== finalizer);
-    return held === undefined ? undefined : releaseFinalizers(this.#environment, kind, held, outdated, write);
+    const written = held && (await releaseFinalizers(this.#environment, kind, held, outdated, write));
+    // A handler that copies the annotations to a child must get the same ones as in later reconciles.
+    return written && withCachedAnnotations(written);
   }
 
   /** The object without its `Paused` condition; undefined if it was deleted or paused again, which triggers another reconcile. */
