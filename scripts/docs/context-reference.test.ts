@@ -8,7 +8,7 @@ const read = (file: string): string => readFileSync(resolve(import.meta.dirname,
 const sources = [
   'controller/context/context.ts',
   'client/kube-client.ts',
-  'object/label-selector.ts',
+  'object/list-selector.ts',
   'write/object-writer.ts',
 ].map((file) => ts.createSourceFile(file, read(`packages/runtime/src/${file}`), ts.ScriptTarget.Latest, true));
 const statements = sources.flatMap((source) => [...source.statements]);

@@ -4,7 +4,8 @@
  */
 import * as builders from '@k8sop/builders';
 import * as crd from '@k8sop/builders/crd';
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { captureWarnings } from './process-warnings.ts';
 
 type Call = (...args: unknown[]) => unknown;
 type Loose = Record<string, Call>;
@@ -135,6 +136,8 @@ const argumentLists = garbage.flatMap((wrong) => [
   ['x', 'x', wrong],
   ['x', 80, wrong],
 ]);
+
+beforeEach(() => void captureWarnings()); // of lost limits, which have tests of their own
 
 describe('invalid arguments', () => {
   it.each([...methods, ...statics])('%s.%s', (_label, name, holder) => {

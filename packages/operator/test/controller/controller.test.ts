@@ -463,7 +463,7 @@ it('gives the reconcile that adds the finalizer the same annotations as the next
   const seen = new Tally<object>();
   await using t = await testOperator(webApps(async (ctx) => seen.add(ctx.annotations)).withFinalizer());
   const annotations = { team: 'a', 'kubectl.kubernetes.io/last-applied-configuration': '{}' };
-  await t.apply({ ...webApp('a'), metadata: { name: 'a', annotations } } as WebAppObject);
+  await t.apply({ ...(webApp('a') as WebAppObject), metadata: { name: 'a', annotations } });
   await seen.atLeast(1);
   await t.advance('6m');
   expect(await seen.atLeast(2)).toEqual([{ team: 'a' }, { team: 'a' }]);
