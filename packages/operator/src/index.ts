@@ -132,4 +132,4 @@ export type {
   ElectionPorts,
   OpenElection,
 } from './leader-election/election.ts';
-export type { HealthCheck, Leadership, LeadershipGate, ReplicatedState } from '@k8sop/runtime';
+export type { HealthCheck, KubeConfigLike, Leadership, LeadershipGate, ReplicatedState } from '@k8sop/runtime';

@@ -6,6 +6,7 @@ import {
   type AnyKind,
   type Duration,
   type LeadershipGate,
+  type KubeConfigLike,
   type Logger,
   type ManagedController,
   parseDuration,
@@ -123,7 +124,7 @@ export class Manager {
    * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves.
    * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; a failing reconcile never stops the manager.
    */
-  async run(options: RunOptions = {}): Promise<void> {
+  async run(options: RunOptions<string | KubeConfigLike> = {}): Promise<void> {
     await (interceptedRun(this) ?? runControllers(this.#controllers, this.#settings, options));
   }
 

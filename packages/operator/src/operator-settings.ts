@@ -51,11 +51,11 @@ export interface ManagerSettings extends ProcessSettings {
 }
 
 /** Options of `.run()`. */
-export interface RunOptions {
+export interface RunOptions<Kubeconfig = string> {
   /** Stops the operator like SIGTERM. */
   readonly signal?: AbortSignal;
   /** Path of a kubeconfig, or a `KubeConfig` of `@kubernetes/client-node`; wins over `KUBECONFIG` and the pod's service account. */
-  readonly kubeconfig?: string | { exportConfig(): string };
+  readonly kubeconfig?: Kubeconfig;
 }
 
 /** An RBAC verb, for `.uses()`. */

@@ -20,6 +20,7 @@ import {
   isKindsIn,
   type KindsIn,
   type KubeObject,
+  type KubeConfigLike,
   type Logger,
   type LeadershipGate,
   type MappedObject,
@@ -447,7 +448,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves.
    * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; a failing reconcile never stops the operator.
    */
-  run(this: Operator<K, never>, options: RunOptions = {}): Promise<void> {
+  run(this: Operator<K, never>, options: RunOptions<string | KubeConfigLike> = {}): Promise<void> {
     const { controllers, settings } = partsOf(this);
     return interceptedRun(this) ?? runControllers(controllers, settings, options);
   }

@@ -7,6 +7,7 @@ import {
   type ClusterAuth,
   ConsistentWriter,
   HttpKubeClient,
+  type KubeConfigLike,
   type Logger,
   Manager as RuntimeManager,
   observeWrites,
@@ -60,7 +61,7 @@ interface RunSettings extends ManagerSettings {
 export async function runControllers(
   controllers: readonly ManagedController[],
   settings: RunSettings,
-  { signal, kubeconfig }: RunOptions = {},
+  { signal, kubeconfig }: RunOptions<string | KubeConfigLike> = {},
   clock: Clock = systemClock,
   connection?: Connection,
 ): Promise<void> {

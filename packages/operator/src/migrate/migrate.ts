@@ -10,6 +10,7 @@ import {
   type ControllerSpec,
   HttpKubeClient,
   type KubeClient,
+  type KubeConfigLike,
   openClusterAuth,
   RuntimeError,
 } from '@k8sop/runtime';
@@ -22,9 +23,9 @@ import { keyOf, pagesOf } from './object-pages.ts';
 import { rewriteAll, setCheckpoint } from './rewrite-all.ts';
 import { unconvertedFields } from './unconverted-fields.ts';
 
-export interface MigrateOptions {
+export interface MigrateOptions<Kubeconfig = string> {
   /** Path of a kubeconfig, or a `KubeConfig` of `@kubernetes/client-node`. @default `KUBECONFIG`, else `~/.kube/config` */
-  readonly kubeconfig?: string | { exportConfig(): string } | undefined;
+  readonly kubeconfig?: Kubeconfig | undefined;
   /** The cluster, in place of `kubeconfig`. */
   readonly auth?: ClusterAuth;
   /** Receives one line of progress per page of objects. */
@@ -34,7 +35,7 @@ export interface MigrateOptions {
   readonly pageSize?: number;
 }
 
-interface Run extends MigrateOptions {
+interface Run extends Omit<MigrateOptions, 'kubeconfig'> {
   readonly client: KubeClient;
 }
 
@@ -46,7 +47,7 @@ interface OldReference {
 type InstalledCrd = CustomResourceDefinition & { readonly status?: { readonly storedVersions?: readonly string[] } };
 
 /** Migrates every kind whose CRD `operator` installs. @throws RuntimeError `MIGRATION_BLOCKED`, `KUBECONFIG_INVALID`; StatusError */
-export async function migrate(operator: object, options: MigrateOptions): Promise<void> {
+export async function migrate(operator: object, options: MigrateOptions<string | KubeConfigLike>): Promise<void> {
   const specs = partsOf(operator).controllers.map(({ spec }) => spec);
   const kinds = definedKinds(specs);
   if (kinds.length === 0)

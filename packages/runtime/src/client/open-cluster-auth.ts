@@ -12,9 +12,9 @@ import { InClusterAuth } from './in-cluster-auth.ts';
 import { type KubeConfigLike, kubeconfigSource } from './kubeconfig-source.ts';
 
 /** The environment, as read by the caller; only credential plugins inherit that of the process. */
-export interface ClusterEnvironment {
+export interface ClusterEnvironment<Kubeconfig = string> {
   /** `KUBECONFIG`: one or more files, separated as in PATH; or a `KubeConfig`. Wins over the service account. */
-  readonly kubeconfig?: string | KubeConfigLike | undefined;
+  readonly kubeconfig?: Kubeconfig | undefined;
   /** Home directory, for `.kube/config`. */
   readonly home?: string | undefined;
   /** `KUBERNETES_SERVICE_HOST`. */
@@ -31,7 +31,7 @@ export interface ClusterEnvironment {
 }
 
 /** @throws RuntimeError `KUBECONFIG_INVALID` naming file, field and fix. */
-export async function openClusterAuth(environment: ClusterEnvironment): Promise<ClusterAuth> {
+export async function openClusterAuth(environment: ClusterEnvironment<string | KubeConfigLike>): Promise<ClusterAuth> {
   const { kubeconfig = '', home = '', serviceHost = '', context, clock, logger, proxies } = environment;
   const source = kubeconfigSource(kubeconfig);
   const { files } = source;
