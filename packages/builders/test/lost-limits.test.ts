@@ -93,6 +93,9 @@ const forms: ((labels: Record<string, string>) => SelectorLike)[] = [
   (labels) => labels,
   (labels) => ({ matchLabels: labels }),
   (labels) => ({ matchLabels: new Labels(labels) as never }),
+  (labels) => ({ matchLabels: labels, matchExpressions: missing }),
+  (labels) => new Selector().matchLabels(labels).toJSON(),
+  (labels) => new Labels(inserted(new Labels(), Object.entries(labels))).toRecord(),
   (labels) => Labels.from(labels),
   (labels) => Selector.from({ matchLabels: labels }),
   (labels) => new Selector().matchLabels(labels),
@@ -183,6 +186,7 @@ describe('a sequence of calls', () => {
 });
 
 it.each([
+  ['.podSelector()', policy.podSelector(new Selector().insert('role', 'db').matchLabels(missing))],
   ['.allowEgress()', policy.allowEgress(undefined)],
   ['.allowIngress()', policy.allowIngress(undefined).denyAllEgress()],
   ['.tcpPort()', policy.allowIngress(ingress.fromAnywhere().tcpPort(missing))],

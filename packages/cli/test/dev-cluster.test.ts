@@ -46,11 +46,12 @@ it('names the kind of each forbidden request, and .owns() only for a request tha
   await using cluster = await DevCluster.start();
   await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: cluster.operatorKubeconfig }) });
   const { signal } = new AbortController();
-  await expect(client.get(Deployment, { namespace: 'default', name: 'a' }, { signal })).rejects.toThrow('forbidden');
+  const manifest = Deployment.manifest('a', { metadata: { namespace: 'default' } });
+  await expect(client.apply(Deployment, manifest, { fieldManager: 'a', signal })).rejects.toThrow('forbidden');
   await expect(client.listPage(Node, { signal })).rejects.toThrow('forbidden');
 
   expect(cluster.missingPermissions()).toEqual([
-    "get deployments.apps: it needs .owns(Deployment) if it applies such children, or else .uses(Deployment, ['get'])",
+    "patch deployments.apps: it needs .owns(Deployment) if it applies such children, or else .uses(Deployment, ['patch', 'create'])",
     "list nodes: it needs .uses(Node, ['list'])",
   ]);
 });

@@ -66,7 +66,8 @@ export function warnOfDiscardedCalls(specs: readonly DeployedSpec[], process: Pr
     for (const { name, isSet, isCovered = isSet } of settings[unusedCalls] ?? []) {
       if (isCovered(settings)) continue;
       const problem = `${name} has no effect, because it returns a new copy, and this process does not use that copy`;
-      const remedy = 'Chain the call, or assign its result. Build a variant only where it runs';
+      const remedy =
+        'Chain the call, or run its result. If that copy is a variant, make it only in the module or branch that runs it';
       warnOnce('K8SOP_DISCARDED_CALL', problem, `${settings.name}: ${problem}. ${remedy}`);
     }
   }

@@ -42,11 +42,20 @@ export function namespaceLimits(names: readonly unknown[]): readonly OperatorLim
     }));
 }
 
-export const selectorLimit: OperatorLimit = {
-  problem: '.selector() got no selector, so the operator reconciles every object of its kind',
-  remedy: 'To reconcile nothing, do not run the operator; to reconcile all, omit the call',
-  isLost: ({ labelSelector, fieldSelector }) => `${labelSelector ?? ''}${fieldSelector ?? ''}`.trim() === '',
-};
+export function selectorLimits(labels: string | undefined): readonly OperatorLimit[] {
+  const noSelector: OperatorLimit = {
+    problem: '.selector() got no selector, so the operator reconciles every object of its kind',
+    remedy: 'To reconcile nothing, do not run the operator; to reconcile all, omit the call',
+    isLost: ({ labelSelector, fieldSelector }) => `${labelSelector ?? ''}${fieldSelector ?? ''}`.trim() === '',
+  };
+  const noLabels: OperatorLimit = {
+    problem: '.selector() got undefined as its labels, so the operator reconciles objects with any labels',
+    remedy: "To reconcile nothing, do not run the operator; to select by fields alone, pass ''",
+    byDefault: 'silent',
+    isLost: ({ labelSelector }) => labelSelector === undefined,
+  };
+  return labels === undefined ? [noSelector, noLabels] : [noSelector];
+}
 
 export function useLimits(target: string, options: { readonly names?: readonly string[] }): readonly OperatorLimit[] {
   if (!('names' in options) || [...(options.names ?? [])].some((name) => name !== undefined)) return [];
@@ -62,9 +71,9 @@ export function useLimits(target: string, options: { readonly names?: readonly s
 /** For the options of `.watches()`, `.validate()` and `.mutate()`. Correct programs often pass an optional value here. */
 export function scopeLimits(call: string, target: string, options: object): readonly OperatorLimit[] {
   return Object.entries(options)
-    .filter(([name, value]) => ['labels', 'namespaces', 'namespaceSelector'].includes(name) && value === undefined)
+    .filter(([name, value]) => ['labels', 'namespaces', 'namespaceSelector'].includes(name) && !value)
     .map(([name]) => ({
-      problem: `${call} got { ${name}: undefined }, so that option excludes no object`,
+      problem: `${call} got no value for ${name}, so that option excludes no object`,
       detail: target,
       remedy: 'To select nothing, omit the call; to select all, omit the option',
       byDefault: 'silent',

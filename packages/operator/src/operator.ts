@@ -41,7 +41,7 @@ import { isObject } from '@k8sop/builders/internal';
 import { kindOf } from '@k8sop/builders/kinds';
 import { isDnsLabel, isQualifiedName } from '@k8sop/builders/syntax';
 import { noteCalls, trackingCalls } from './discarded-calls.ts';
-import { namespaceLimits, type OperatorLimit, scopeLimits, selectorLimit, useLimits } from './operator-limits.ts';
+import { namespaceLimits, type OperatorLimit, scopeLimits, selectorLimits, useLimits } from './operator-limits.ts';
 import type { DeployOptions } from './manifests/deploy-options.ts';
 import type { Election } from './leader-election/election.ts';
 import {
@@ -336,7 +336,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
       ...(labels === '' ? {} : { labelSelector: labels }),
       ...(fields === undefined ? {} : { fieldSelector: fields }),
     };
-    return this.#with(selection, [selectorLimit]);
+    return this.#with(selection, selectorLimits(labels));
   }
 
   /**

@@ -1,7 +1,7 @@
 /** The labels for which a selector or a map got `undefined`. Its output has no trace of them. */
 import { isObject } from '../is-object.ts';
 
-/** The key of a label, or `undefined` if the key, or a whole map of labels, was missing. */
+/** The key of a label; `''` if a call got no key; `undefined` if a selector began without its whole map, which any other label repairs. */
 export type MissingLabel = string | undefined;
 
 const byBuilder = new WeakMap<object, readonly MissingLabel[]>();
@@ -10,7 +10,12 @@ const byBuilder = new WeakMap<object, readonly MissingLabel[]>();
 export function missingLabelsOf(selector: unknown): readonly MissingLabel[] {
   if (selector === undefined) return [undefined];
   if (!isObject(selector)) return [];
-  return byBuilder.get(selector) ?? Object.entries(selector).flatMap(missingInEntry);
+  const noted = byBuilder.get(selector);
+  if (noted !== undefined) return noted;
+  const missing = Object.entries(selector).flatMap(missingInEntry);
+  // Code that copies a selector field by field has both fields, and either may be undefined.
+  const isCopy = 'matchLabels' in selector && 'matchExpressions' in selector;
+  return isCopy ? missing.filter((key) => key !== undefined) : missing;
 }
 
 function missingInEntry([key, value]: readonly [string, unknown]): readonly MissingLabel[] {
@@ -18,7 +23,7 @@ function missingInEntry([key, value]: readonly [string, unknown]): readonly Miss
   return value === undefined ? [key] : [];
 }
 
-/** Records the missing labels of a new builder. */
+/** Records the missing labels of a new builder, or of its plain output. */
 export function noteMissingLabels(builder: object, missing: readonly MissingLabel[]): void {
   if (missing.length > 0) byBuilder.set(builder, [...new Set(missing)]);
 }

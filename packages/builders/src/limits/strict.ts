@@ -41,7 +41,7 @@ export function resetStrict(): void {
 /** Passes the message of each limit to `reject` if it is an error, and emits the other limits' warnings. */
 export function reportLostLimits(subject: string, lost: readonly LostLimit[], reject: (message: string) => void): void {
   for (const { problem, remedy, detail, byDefault = 'warning' } of lost) {
-    const message = `${problem}${detail === undefined ? '' : ` (${detail})`}. ${remedy}`;
+    const message = `${problem}${detail ? ` (${detail})` : ''}. ${remedy}`;
     if (byDefault === 'error' || processState().isStrict) reject(message);
     else if (byDefault === 'warning') warnOnce('K8SOP_LOST_LIMIT', problem, `${subject}: ${message}`);
   }

@@ -45,7 +45,7 @@ export class Selector {
 
   /** Requires the label `key` to have `value`; replaces an earlier value of the key. */
   insert(key: string, value: string | undefined): Selector {
-    if (key === undefined || value === undefined) return changed(this, this.#selector, [key]);
+    if (key === undefined || value === undefined) return changed(this, this.#selector, [key ?? '']);
     return this.matchLabels(key, value);
   }
 
@@ -53,6 +53,7 @@ export class Selector {
   matchLabels(key: string, value: string): Selector;
   matchLabels(labels: StringEntries): Selector;
   matchLabels(keyOrLabels: string | StringEntries | undefined, value?: string): Selector {
+    if (keyOrLabels === undefined) return changed(this, this.#selector, ['']);
     if (typeof keyOrLabels === 'string' && value === undefined) return changed(this, this.#selector, [keyOrLabels]);
     const added = typeof keyOrLabels === 'string' ? { [keyOrLabels]: value ?? '' } : recordOf(keyOrLabels);
     return changed(
@@ -64,7 +65,7 @@ export class Selector {
 
   /** Adds a set-based requirement. */
   matchExpression(key: string, operator: SelectorOperator | undefined, values?: readonly string[]): Selector {
-    if (key === undefined || operator === undefined) return changed(this, this.#selector, [key]);
+    if (key === undefined || operator === undefined) return changed(this, this.#selector, [key ?? '']);
     const added: V1LabelSelectorRequirement = { key, operator, ...(values && { values: listOf(values) }) };
     return changed(
       this,
@@ -75,7 +76,9 @@ export class Selector {
 
   /** The selector as a fresh plain object; `{}` matches everything. */
   toJSON(): V1LabelSelector {
-    return canonical(this.#selector);
+    const plain = canonical(this.#selector);
+    noteMissingLabels(plain, missingLabelsOf(this));
+    return plain;
   }
 }
 

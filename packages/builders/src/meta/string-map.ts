@@ -27,7 +27,7 @@ export abstract class StringMap {
     const Same = this.constructor as new (entries: Readonly<Record<string, string>>) => this;
     const isMissing = key === undefined || value === undefined;
     const copy = new Same(isMissing ? this.#entries : { ...this.#entries, [key]: value });
-    noteMissingLabels(copy, [...missingLabelsOf(this), ...(isMissing ? [key] : [])]);
+    noteMissingLabels(copy, [...missingLabelsOf(this), ...(isMissing ? [key ?? ''] : [])]);
     return copy;
   }
 
@@ -38,7 +38,9 @@ export abstract class StringMap {
 
   /** The entries as a fresh plain record. */
   toRecord(): Record<string, string> {
-    return { ...this.#entries };
+    const record = { ...this.#entries };
+    noteMissingLabels(record, missingLabelsOf(this));
+    return record;
   }
 
   /** The plain record, so that the map can be used in object literals. */

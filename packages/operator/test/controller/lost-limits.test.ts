@@ -69,6 +69,8 @@ describe('the scope of an operator', () => {
   });
 
   it.each([
+    ['.selector()', sites().selector(missing, 'metadata.name=shop')],
+    ['.watches()', sites().watches(Secret, nothing, { labels: '' })],
     ['.watches()', sites().watches(Secret, nothing, { namespaces: missing })],
     ['.mutate()', sites().mutate(Pod, { on: ['CREATE'], labels: missing }, () => {})],
     ['.validate()', sites().validate(Pod, { on: ['CREATE'], namespaceSelector: missing }, nothing)],
@@ -176,7 +178,8 @@ describe('a list', () => {
   it('returns everything after strict() only if the handler asks for that', async () => {
     captureWarnings();
     strict();
-    expect(await listed(...unlimited)).toEqual(unlimited.map(() => expect.stringContaining('ctx.list() got')));
+    const rejected = [...unlimited, { owned: true, selector: undefined }, { namespace: '' }];
+    expect(await listed(...rejected)).toEqual(rejected.map(() => expect.stringContaining('ctx.list() got')));
     expect(await listed({}, { selector: {} }, { labels: '' })).toEqual(Array(3).fill('draft,settings'));
   });
 });

@@ -26,8 +26,6 @@ export interface SelectorOption {
 
 interface Query extends SelectorOption {
   readonly labels?: string;
-  readonly index?: unknown;
-  readonly ownerUid?: string | undefined;
 }
 
 const none = 'To list nothing, skip the call';
@@ -45,10 +43,8 @@ export function withSelectorInLabels<Q extends Query>(query: Q, call: string, ki
     reject(
       `${call} got ${JSON.stringify(labels)} as labels; pass a string such as 'app=web', or use the option selector`,
     );
-  if (query.selector === undefined) {
-    reportLostLimits(kind, undefinedOptions(query, call), reject);
-    return query;
-  }
+  reportLostLimits(kind, undefinedOptions(query, call), reject);
+  if (query.selector === undefined) return query;
   const selector = withoutBuilders(query.selector);
   const problem = selectorProblem(selector);
   if (problem !== undefined)
@@ -73,11 +69,10 @@ function lostLabels(given: V1LabelSelector, selector: V1LabelSelector, name: str
 }
 
 function undefinedOptions(query: Query, call: string): readonly LostLimit[] {
-  if ((query.labels ?? query.index ?? query.ownerUid) !== undefined) return [];
   return Object.entries({ selector: '{}', labels: "''" })
-    .filter(([option]) => option in query)
+    .filter(([option]) => option in query && query[option as keyof Query] === undefined)
     .map(([option, all]) => ({
-      problem: `${call} got { ${option}: undefined }, so it returns every object`,
+      problem: `${call} got { ${option}: undefined }, so that option excludes no object`,
       remedy: `${none}; to list all, pass ${option} ?? ${all}`,
       byDefault: 'silent',
     }));

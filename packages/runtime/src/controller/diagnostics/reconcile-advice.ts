@@ -1,4 +1,6 @@
 /** Warns the author of an operator whose handler uses `ctx` in a way that does not do what it seems to. */
+import { type LostLimit, reportLostLimits } from '@k8sop/builders/internal';
+import { RuntimeError } from '../../errors.ts';
 import type { InformerRegistry } from '../../cache/informer-registry.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
@@ -25,6 +27,13 @@ export interface ReconcileAdvicePorts {
 interface Templated {
   readonly spec?: { readonly template?: Partial<KubeObject>; readonly jobTemplate?: Templated };
 }
+
+/** Without `strict()`, the log has the warning. */
+const emptyNamespace: LostLimit = {
+  problem: "ctx.list() got { namespace: '' }, which a live read takes for all namespaces",
+  remedy: 'To list nothing, skip the call; to list all, pass { allNamespaces: true }',
+  byDefault: 'silent',
+};
 
 export class ReconcileAdvice {
   readonly #ports: ReconcileAdvicePorts;
@@ -57,6 +66,9 @@ export class ReconcileAdvice {
   }
 
   onEmptyNamespace(kind: ResourceKind): void {
+    reportLostLimits(kind.kind, [emptyNamespace], (message) => {
+      throw new RuntimeError('OPTION_INVALID', `${kind.kind}: ${message}`);
+    });
     const message =
       'ctx.list got an empty namespace, which may list all namespaces; pass a name, or { allNamespaces: true }';
     this.#ports.advice.give(`namespace ${kindId(kind)}`, message, kind);
