@@ -1,4 +1,5 @@
 /** `RaftDriver.enter`: asks the contacts, and executes the steps of `enter-rule.ts` until the node belongs to a cluster. */
+import { memberOf } from '../configuration.ts';
 import { isRaftError, RaftError } from '../errors.ts';
 import { isNodeId, type NodeId } from '../ids.ts';
 import type { IdentifyAnswer } from '../ports/transport.ts';
@@ -31,6 +32,7 @@ const retryMs = 100;
 export async function enterCluster(loop: EffectsLoop, options: EnterOptions): Promise<EnterOutcome> {
   assertIds('contacts', options.contacts);
   assertIds('initialMembers', options.initialMembers ?? []);
+  assertOwnStorage(loop);
   return await withAnySignal([loop.wait().signal, options.signal], (signal) => runSteps(loop, options, signal));
 }
 
@@ -110,6 +112,17 @@ async function join(
 
 function isPeerFailure(error: unknown): error is RaftError {
   return isRaftError(error) && error.code !== 'RAFT_STOPPED';
+}
+
+/** The other members would ignore this node's votes and acknowledgements. */
+function assertOwnStorage({ core: { id, configuration }, cluster }: EffectsLoop): void {
+  const { uuid } = cluster.identity;
+  const owner = [...configuration.voters, ...configuration.learners].find((member) => member.uuid === uuid);
+  if (owner === undefined || memberOf(configuration, id)?.uuid === uuid) return;
+  throw new RaftError(
+    'RAFT_INVALID_OPTION',
+    `id ${id}: this storage belongs to node ${owner.id}; start each node on its own storage`,
+  );
 }
 
 function assertIds(option: string, ids: readonly NodeId[]): void {

@@ -45,6 +45,15 @@ it('resumes a node with a log while no contact responds', async () => {
   expect(await driver.enter({ contacts: world.ids })).toBe('resumed');
 });
 
+it('rejects the storage of another member', async () => {
+  await using world = await DiskWorld.withCluster();
+  await world.stop(1, 2, 3);
+  const foreign = world.disk(2);
+  vi.spyOn(world, 'disk').mockReturnValue(foreign);
+  const driver = await world.startDriver(1);
+  await expect(driver.enter({ contacts: world.ids })).rejects.toThrow('this storage belongs to node 2');
+});
+
 it('elects no leader with a wiped node and a stale node, and later admits the wiped node as a learner', async () => {
   await using world = await DiskWorld.withCluster();
   await world.stop(3);
