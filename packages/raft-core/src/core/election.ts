@@ -114,7 +114,11 @@ export function handleVoteRequest(state: RaftState, request: VoteRequest): void 
 export function learnCommit(state: RaftState, message: PreVoteRequest | PreVoteResponse): void {
   const { commit, commitTerm } = message;
   if (state.role === 'leader' || commit <= state.commit || commitTerm === 0) return;
-  if (state.log.matches(commit, commitTerm)) followCommit(state, commit);
+  if (state.log.matches(commit, commitTerm)) {
+    const senderTerm = message.type === 'preVoteRequest' ? message.term - 1 : message.term;
+    state.commitSourceTerm = Math.max(state.commitSourceTerm, senderTerm);
+    followCommit(state, commit);
+  }
 }
 
 /** Counts a pre-vote response for the current campaign. */

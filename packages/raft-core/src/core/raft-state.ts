@@ -67,6 +67,8 @@ export interface RaftState {
   /** Truncation generation: raised by each truncation (O7). */
   generation: number;
   commit: LogIndex;
+  /** The highest term of a node from whose pre-vote `commit` was adopted. A leader of an earlier term may lack those entries. */
+  commitSourceTerm: Term;
   applied: LogIndex;
   /** An apply up to here was requested; equal to `applied` when none is in progress. */
   applyingTo: LogIndex;
@@ -172,6 +174,7 @@ export function createRaftState(options: RaftCoreOptions): RaftState {
     writtenIndex: log.lastIndex,
     generation: 0,
     commit: Math.max(applied, stored.commit, impliedCommit(stored.entries)),
+    commitSourceTerm: 0,
     applied,
     applyingTo: applied,
     inFlight: null,

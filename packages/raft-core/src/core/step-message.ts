@@ -4,7 +4,7 @@
  * A rejected message throws and changes nothing. An irrelevant message is ignored, and a trace event gives the reason.
  */
 import { RaftError } from '../errors.ts';
-import type { LogIndex, NodeId, Term } from '../ids.ts';
+import type { LogIndex, Term } from '../ids.ts';
 import type { Heartbeat, LeaseEnded, Message } from '../message.ts';
 import {
   handleLateVote,
@@ -223,10 +223,10 @@ function leaderClaimProblem(state: RaftState, message: LeaderMessage): string | 
 function assertHistory(state: RaftState, message: Message): void {
   if (message.type === 'heartbeat') assertLogWhole(state, message);
   if (message.type === 'append') {
-    assertCommittedKept(state, message.from, message.entries);
-    assertCommittedKept(state, message.from, [{ index: message.prevIndex, term: message.prevTerm }]);
+    assertCommittedKept(state, message, message.entries);
+    assertCommittedKept(state, message, [{ index: message.prevIndex, term: message.prevTerm }]);
   }
-  if (message.type === 'snapshot') assertCommittedKept(state, message.from, [message.snapshot]);
+  if (message.type === 'snapshot') assertCommittedKept(state, message, [message.snapshot]);
 }
 
 /**
@@ -234,8 +234,8 @@ function assertHistory(state: RaftState, message: Message): void {
  * acknowledging its entries would claim data that this node does not have. `claimed` is sorted by index.
  */
 function assertCommittedKept(
-  { commit, log }: RaftState,
-  from: NodeId,
+  { commit, commitSourceTerm, log }: RaftState,
+  { type, from, term: leaderTerm }: LeaderMessage,
   claimed: readonly { readonly index: LogIndex; readonly term: Term }[],
 ): void {
   if (claimed[0] === undefined || claimed[0].index > commit) return;
@@ -245,6 +245,8 @@ function assertCommittedKept(
     return index <= commit && !log.matches(index, term);
   });
   if (other === undefined) return;
+  if (leaderTerm < commitSourceTerm)
+    throw new RaftError('RAFT_INVALID_INPUT', `${type} from ${from} rejected: a later term has replaced its entries`);
   const { index, term } = other;
   const ownTerm = log.termAt(index) ?? `${boundaryTerm} or earlier`;
   throw new RaftError(

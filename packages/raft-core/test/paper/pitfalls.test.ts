@@ -146,6 +146,15 @@ describe('wrong up-to-date rule; commit beyond last new entry or match', () => {
     expect(script.status(2).commit).toBe(2);
   });
 
+  it('blames no disk if a deposed leader contradicts a commit that it has learned from a later term', () => {
+    const script = three();
+    receive(script, append({ term: 2, entries: entries(2, 2, 2) }));
+    receive(script, preVoteRequest({ from: 3, term: 5, commit: 2, commitTerm: 2 }));
+    const contradict = (term: number) => () => receive(script, append({ term, entries: entries(2, 2, term) }));
+    expect(contradict(3)).toThrow('a later term has replaced its entries');
+    expect(contradict(4)).toThrow('entry 2 of term 2 is committed here');
+  });
+
   it('denies a pre-vote to an older log, so that the candidate’s term does not grow', () => {
     const script = led();
     script.advance(400);
