@@ -54,7 +54,9 @@ export default defineConfig([
     target: 'node22.19',
     noExternal: [/./],
     esbuildPlugins: [lessOfUndici, listLibraries],
-    // The libraries are CommonJS and require modules of Node.
-    banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
+    // The libraries are CommonJS and require modules of Node. A user's bundle may declare `createRequire` too, or lack `import.meta`.
+    banner: {
+      js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url ?? __filename);",
+    },
   },
 ]);

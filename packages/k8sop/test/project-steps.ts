@@ -59,10 +59,11 @@ export function releaseSteps(folder: () => string): void {
     expect(await reconcileSample(folder(), image, 'dist/main.js')).toContain('deployment.apps/shop');
   });
 
-  it('reconciles as an esbuild bundle, without node_modules', slow, async () => {
+  const requireBanner = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
+  it.each(['', requireBanner])('reconciles as an esbuild bundle with the banner %j', slow, async (js) => {
     await using alone = await EmptyProject.create();
     const files = { entryPoints: [join(folder(), 'src/main.ts')], outfile: join(alone.folder, 'main.mjs') };
-    await build({ ...files, bundle: true, platform: 'node', format: 'esm', logLevel: 'error' });
+    await build({ ...files, bundle: true, platform: 'node', format: 'esm', banner: { js }, logLevel: 'error' });
     expect(await reconcileSample(folder(), alone, 'main.mjs')).toContain('deployment.apps/shop');
   });
 }
