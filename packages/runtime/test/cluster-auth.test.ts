@@ -542,20 +542,14 @@ describe('a KubeConfig of client-node', () => {
     await expect(listWith(auth)).resolves.toBeTypeOf('number');
   });
 
-  it('supplies new credentials, but keeps its context after setCurrentContext()', async () => {
+  it('keeps its cluster when the program loads another with the same names', async () => {
     const config = new KubeConfig();
     config.loadFromString(kubeconfig({}));
     const auth = await openClusterAuth({ kubeconfig: config });
     const first = await auth.credentials({ signal });
-    config.loadFromString(kubeconfig({ user: { token: 'second-token' } }));
-    config.addCluster({ name: 'other', server: `${server.url}/other`, skipTLSVerify: false });
-    config.addContext({ name: 'other', cluster: 'other', user: 'u' });
-    config.setCurrentContext('other');
+    config.loadFromString(kubeconfig({}).replace(server.url, `${server.url}/other`));
     await auth.refresh(first, { signal });
-    expect(await auth.credentials({ signal })).toMatchObject({
-      server: server.url,
-      headers: { authorization: 'Bearer second-token' },
-    });
+    expect(await auth.credentials({ signal })).toMatchObject({ server: server.url });
   });
 });
 

@@ -32,5 +32,5 @@ export function renamedKeysIn(json: string): readonly string[] {
 
 export function conversionAdvice(key: string): string {
   const field = key.replace(/^_/, '').replaceAll('_', '-');
-  return `@kubernetes/client-node spells "${field}" as "${key}"; write "${field}", or convert the model with parse(dumpYaml(model))`;
+  return `@kubernetes/client-node spells "${field}" as "${key}"; write "${field}", or convert the model with parse(dumpYaml(model)) of its version 2`;
 }

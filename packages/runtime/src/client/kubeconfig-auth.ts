@@ -65,9 +65,7 @@ export class KubeconfigAuth implements ClusterAuth {
    */
   static async open(options: KubeconfigAuthOptions): Promise<KubeconfigAuth> {
     const clock = options.clock ?? systemClock;
-    // Programs call `setCurrentContext()` to reach a second cluster, which must not move the operator there.
-    const chosen = options.object === undefined ? options : { ...options, context: (await readContext(options)).name };
-    return new KubeconfigAuth(chosen, clock, await readFileConfig(chosen, clock));
+    return new KubeconfigAuth(options, clock, await readFileConfig(options, clock));
   }
 
   get clusterName(): string {

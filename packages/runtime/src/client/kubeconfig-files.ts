@@ -19,10 +19,10 @@ export interface ChosenContext {
 }
 
 /** @throws RuntimeError `KUBECONFIG_INVALID` naming file, field and fix. */
-export async function readContext({ files, object, context }: KubeconfigChoice): Promise<ChosenContext> {
+export async function readContext({ files, content, context }: KubeconfigChoice): Promise<ChosenContext> {
   const configs: KubeconfigFields[] = [];
   for (const file of files) {
-    const bytes = object === undefined ? await readIfPresent(file) : Buffer.from(object.exportConfig());
+    const bytes = content === undefined ? await readIfPresent(file) : Buffer.from(content);
     if (bytes !== undefined) configs.push(await parseConfig(file, bytes));
   }
   if (configs.length === 0) {
@@ -32,10 +32,9 @@ export async function readContext({ files, object, context }: KubeconfigChoice):
   const name = context ?? current;
   if (name === '') {
     const known = namesIn(configs, 'contexts');
-    throw kubeconfigInvalid(
-      files,
-      `current-context is not set; choose one of: ${known} (kubectl config use-context NAME)`,
-    );
+    const how =
+      content === undefined ? 'kubectl config use-context NAME' : 'call loadFromDefault() or setCurrentContext()';
+    throw kubeconfigInvalid(files, `current-context is not set; choose one of: ${known} (${how})`);
   }
   const find = (field: string, list: string, wanted: string): KubeconfigFields => {
     const found = entryOf(configs, list, wanted);

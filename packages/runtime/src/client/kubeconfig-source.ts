@@ -5,7 +5,7 @@ import { RuntimeError } from '../errors.ts';
 
 /** A `KubeConfig` of any version of `@kubernetes/client-node`. */
 export interface KubeConfigLike {
-  /** Returns the content of a kubeconfig. k8sop calls it again when it refreshes the credentials. */
+  /** Returns the content of a kubeconfig. k8sop calls it once, so that loading another cluster cannot move a running operator. */
   exportConfig(): string;
 }
 
@@ -15,14 +15,15 @@ export interface KubeconfigSource {
    * exists.
    */
   readonly files: readonly string[];
-  /** Supplies the content. `files` then holds only its name for messages, and relative paths start at the working directory. */
-  readonly object?: KubeConfigLike;
+  /** The content of a `KubeConfig`. `files` then holds only its name for messages, and relative paths start at the working directory. */
+  readonly content?: string;
 }
 
 /** @throws RuntimeError `KUBECONFIG_INVALID`, which does not quote the value */
 export function kubeconfigSource(kubeconfig: string | KubeConfigLike): KubeconfigSource {
   if (typeof kubeconfig !== 'string') {
-    if (typeof kubeconfig?.exportConfig === 'function') return { files: ['KubeConfig'], object: kubeconfig };
+    if (typeof kubeconfig?.exportConfig === 'function')
+      return { files: ['KubeConfig'], content: kubeconfig.exportConfig() };
     throw new RuntimeError(
       'KUBECONFIG_INVALID',
       'the option kubeconfig must be a path, or a KubeConfig of @kubernetes/client-node',
