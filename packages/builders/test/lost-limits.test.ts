@@ -125,8 +125,15 @@ describe('a selector', () => {
 
   it.each([
     { matchLabels: missing },
+    { matchLabels: missing, matchExpressions: missing },
     new Selector(missing),
     Labels.from(missing),
+  ])('whose whole map is missing counts as an undefined selector (%#)', (selector) => {
+    expect(judge(policy.podSelector(selector))).toEqual(strictOnly('.podSelector()'));
+    expect(judge(ingress.fromPodSelector(selector))).toEqual(reported('.fromPodSelector()'));
+  });
+
+  it.each([
     new Selector().matchLabels(missing),
     new Selector().insert(missing, 'x'),
     new Selector().matchExpression('tenant', undefined),

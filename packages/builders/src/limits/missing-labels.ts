@@ -12,15 +12,11 @@ export function missingLabelsOf(selector: unknown): readonly MissingLabel[] {
   if (!isObject(selector)) return [];
   const noted = byBuilder.get(selector);
   if (noted !== undefined) return noted;
-  const missing = Object.entries(selector).flatMap(missingInEntry);
-  // Code that copies a selector field by field has both fields, and either may be undefined.
-  const isCopy = 'matchLabels' in selector && 'matchExpressions' in selector;
-  return isCopy ? missing.filter((key) => key !== undefined) : missing;
-}
-
-function missingInEntry([key, value]: readonly [string, unknown]): readonly MissingLabel[] {
-  if (key === 'matchLabels' || key === 'matchExpressions') return missingLabelsOf(value);
-  return value === undefined ? [key] : [];
+  const { matchLabels, matchExpressions, ...labels } = selector;
+  const missing = Object.keys(labels).filter((key) => labels[key] === undefined);
+  if (matchLabels !== undefined) return [...missing, ...missingLabelsOf(matchLabels)];
+  const isPlainSelector = Object.hasOwn(selector, 'matchLabels') || Object.hasOwn(selector, 'matchExpressions');
+  return isPlainSelector && matchExpressions === undefined ? [...missing, undefined] : missing;
 }
 
 /** Records the missing labels of a new builder, or of its plain output. */

@@ -70,7 +70,7 @@ export function peerLimits(
   const ofSelector = (field: 'podSelector' | 'namespaceSelector', argument: unknown): readonly Limit<Rule>[] => {
     const stored = peer[field];
     if (stored === undefined) return [];
-    return limitsOfPart(stored, labelLimits({ name, none }, argument), (rule: Rule) =>
+    return limitsOfPart(stored, labelLimits({ name, none, grants: true }, argument), (rule: Rule) =>
       rule[direction]?.map((one) => one[field]),
     );
   };

@@ -11,17 +11,17 @@ import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
 import { formatSelector, isQualifiedName, namePatterns } from '@k8sop/builders/syntax';
 import { RuntimeError } from '../errors.ts';
 
-/** A `Selector` or `Labels`. The type is also a `V1LabelSelector`, because hand-written contexts read the option as one. */
-interface SelectorBuilder extends V1LabelSelector {
+/** A plain selector, a `Selector` or `Labels`. Hand-written contexts read the option as a `V1LabelSelector`, so it must stay one. */
+interface ListSelector extends V1LabelSelector {
   // oxlint-disable-next-line typescript/no-explicit-any -- the method of this name fits no other record
-  matchLabels?: Record<string, any>;
-  toJSON(): object;
+  matchLabels?: Record<string, string> | (CallableFunction & Record<string, any>);
+  toJSON?(): object;
 }
 
 /** The option of a list that accepts the value of a `LabelSelector()` field. */
 export interface SelectorOption {
   /** `matchLabels` and `matchExpressions`, or a `Selector` or `Labels` builder, in addition to `labels`. `{}` matches every object. */
-  readonly selector?: V1LabelSelector | SelectorBuilder | undefined;
+  readonly selector?: ListSelector | undefined;
 }
 
 interface Query extends SelectorOption {

@@ -31,7 +31,7 @@ interface Templated {
 /** Without `strict()`, the log has the warning. */
 const emptyNamespace: LostLimit = {
   problem: "ctx.list() got { namespace: '' }, which a live read takes for all namespaces",
-  remedy: 'To list nothing, skip the call; to list all, pass { allNamespaces: true }',
+  remedy: 'To list nothing, skip the call; to list all, pass { allNamespaces: true } in its place',
   byDefault: 'silent',
 };
 
