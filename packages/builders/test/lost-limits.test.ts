@@ -126,6 +126,7 @@ describe('a selector', () => {
   it.each([
     { matchLabels: missing },
     { matchLabels: missing, matchExpressions: missing },
+    { matchLabels: missing, matchExpressions: [] },
     new Selector(missing),
     Labels.from(missing),
   ])('whose whole map is missing counts as an undefined selector (%#)', (selector) => {
@@ -225,6 +226,7 @@ it.each([
   ['an omitted rule in a denied direction', policy.denyAllEgress().allowEgress(undefined)],
   ['an omitted rule in a direction that is isolated by default', policy.allowIngress(undefined)],
   ['a rule that asks for all peers', policy.allowIngress(ingress.fromAnywhere().from(undefined))],
+  ['a rule of URLs', new PolicyRule().nonResourceUrls(['/metrics']).verbs(['get']).resourceNames([])],
   ['an optional second port', policy.allowEgress(egress.toAnywhere().tcpPort(80).tcpPort(missing))],
   ['a manifest that from() wraps', NetworkPolicy.from(policy.allowIngress(ingress).unchecked())],
   ['ranges of a Service that is no load balancer', new Service('db').port(80).loadBalancerSourceRanges(undefined)],

@@ -75,7 +75,7 @@ export function scopeLimits(call: string, target: string, options: object): read
     .map(([name]) => ({
       problem: `${call} got no value for ${name}, so that option excludes no object`,
       detail: target,
-      remedy: 'To select nothing, omit the call; to select all, omit the option',
+      remedy: 'To select nothing, omit the call; to select all in the scope of the operator, omit the option',
       byDefault: 'silent',
       isLost: always,
     }));

@@ -15,8 +15,8 @@ export function missingLabelsOf(selector: unknown): readonly MissingLabel[] {
   const { matchLabels, matchExpressions, ...labels } = selector;
   const missing = Object.keys(labels).filter((key) => labels[key] === undefined);
   if (matchLabels !== undefined) return [...missing, ...missingLabelsOf(matchLabels)];
-  const isPlainSelector = Object.hasOwn(selector, 'matchLabels') || Object.hasOwn(selector, 'matchExpressions');
-  return isPlainSelector && matchExpressions === undefined ? [...missing, undefined] : missing;
+  const lacksExpressions = Object.hasOwn(selector, 'matchExpressions') && matchExpressions === undefined;
+  return Object.hasOwn(selector, 'matchLabels') || lacksExpressions ? [...missing, undefined] : missing;
 }
 
 /** Records the missing labels of a new builder, or of its plain output. */

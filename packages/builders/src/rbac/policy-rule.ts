@@ -12,7 +12,7 @@ type RuleList = 'apiGroups' | 'nonResourceURLs' | 'resourceNames' | 'resources' 
 const noName: Limit<V1PolicyRule> = {
   problem: '.resourceNames() got no name, so the rule grants every object of its resources',
   remedy: 'To grant nothing, omit the rule; to grant all, omit the call',
-  isLost: ({ resourceNames }) => !resourceNames?.length,
+  isLost: ({ resourceNames, nonResourceURLs }) => !resourceNames?.length && !nonResourceURLs?.length,
 };
 
 /** A request for a whole collection has the empty name. `''.split(',')` returns it, too. */

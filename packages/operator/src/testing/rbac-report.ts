@@ -43,11 +43,20 @@ export function missingDeclarations(
 function actsOf(request: TracedRequest): readonly Act[] {
   // Discovery, schemas and reviews of one's own permissions are open to every user.
   if (request.resource === '' || request.resource.startsWith('selfsubject')) return [];
+  const query = new URLSearchParams(request.query);
   // A content patch needs what its apply needs, and an operator can do without the removal of its entry.
-  if (new URLSearchParams(request.query).get('fieldManager')?.endsWith('/apply')) return [];
+  if (query.get('fieldManager')?.endsWith('/apply')) return [];
   const [plural = '', ...group] = request.resource.split('.');
   const resource = [plural, request.subresource].filter(Boolean).join('/');
-  const act = { ...request, group: group.join('.'), resource, verb: request.verb as Verb };
+  // RBAC takes the name of a list or a watch from its field selector.
+  const selected = /(?:^|,)metadata\.name==?([^,]+)/.exec(query.get('fieldSelector') ?? '')?.[1];
+  const act = {
+    ...request,
+    name: request.name ?? selected,
+    group: group.join('.'),
+    resource,
+    verb: request.verb as Verb,
+  };
   return request.verb === 'patch' && request.code === 201 ? [act, { ...act, verb: 'create' }] : [act];
 }
 

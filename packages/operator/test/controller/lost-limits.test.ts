@@ -158,7 +158,11 @@ describe('a list', () => {
   it.each(['cache', 'live'] as const)('from %s honours a Selector or Labels builder', async (from) => {
     const labels = new Labels().insert('scratch', 'true');
     const selectors = [labels, { matchLabels: labels as never }, new Selector().matchExpression('scratch', 'Exists')];
-    expect(await listed(...selectors.map((selector) => ({ selector, from })))).toEqual(['draft', 'draft', 'draft']);
+    expect(await listed(...selectors.map((selector) => ({ selector: selector as never, from })))).toEqual([
+      'draft',
+      'draft',
+      'draft',
+    ]);
   });
 
   it('rejects a builder as labels, and names the option for it', async () => {
@@ -167,7 +171,11 @@ describe('a list', () => {
     ]);
   });
 
-  const unlimited = [{ selector: undefined }, { labels: missing }, { selector: new Labels().insert('a', undefined) }];
+  const unlimited = [
+    { selector: undefined },
+    { labels: missing },
+    { selector: new Selector().insert('a', undefined).toJSON() },
+  ];
 
   it('warns of an undefined label, and not of an undefined option', async () => {
     const warnings = captureWarnings();
@@ -226,6 +234,12 @@ describe('after strict(), when the last name leaves a list', () => {
 });
 
 describe('testOperator', () => {
+  const listing = sites(async (ctx) => {
+    await ctx.client.listPage(Secret, { namespace: 'default', fieldSelector: 'metadata.name=a', signal: ctx.signal });
+    await ctx.apply(new Deployment('a').container(new Container('a', 'a:1')));
+  })
+    .owns(Deployment)
+    .uses(Secret, ['list'], { names: ['a'] });
   const deploying = sites(
     async (ctx) => void (await ctx.apply(new Deployment('a').container(new Container('a', 'a:1')))),
   );
@@ -238,6 +252,7 @@ describe('testOperator', () => {
       [expect.stringContaining('Add .owns(Deployment)')],
     ],
     ['is silent if the manifests grant each request', deploying.owns(Deployment), missing, []],
+    ['is silent about a list of one granted name', listing, missing, []],
     ["is silent with rights: 'all'", deploying, 'all' as const, []],
   ])('%s', async (_, operator, rights, expected) => {
     const warnings = captureWarnings();

@@ -11,17 +11,13 @@ import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
 import { formatSelector, isQualifiedName, namePatterns } from '@k8sop/builders/syntax';
 import { RuntimeError } from '../errors.ts';
 
-/** A plain selector, a `Selector` or `Labels`. Hand-written contexts read the option as a `V1LabelSelector`, so it must stay one. */
-interface ListSelector extends V1LabelSelector {
-  // oxlint-disable-next-line typescript/no-explicit-any -- the method of this name fits no other record
-  matchLabels?: Record<string, string> | (CallableFunction & Record<string, any>);
-  toJSON?(): object;
-}
-
 /** The option of a list that accepts the value of a `LabelSelector()` field. */
 export interface SelectorOption {
-  /** `matchLabels` and `matchExpressions`, or a `Selector` or `Labels` builder, in addition to `labels`. `{}` matches every object. */
-  readonly selector?: ListSelector | undefined;
+  /**
+   * `matchLabels` and `matchExpressions`, in addition to `labels`. `{}` matches every object. A `Selector` or `Labels` builder works too, but
+   * the type needs `selector.toJSON()`, because hand-written contexts read these fields.
+   */
+  readonly selector?: V1LabelSelector | undefined;
 }
 
 interface Query extends SelectorOption {
