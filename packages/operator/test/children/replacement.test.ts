@@ -281,6 +281,18 @@ it.each([
   },
 );
 
+it('a blocked replacement is reported also after its field was reverted', async () => {
+  await using t = await testOperator(making(jobOf, 'replace'));
+  await t.apply(task('one'));
+  const { apiVersion, kind } = await t.until(Job, 'a');
+  await t.apply({ apiVersion, kind, metadata: { name: 'a', finalizers: ['example.com/logs'] } });
+  await t.apply(task('two'));
+  await t.until(Job, 'a', (job) => job.metadata.deletionTimestamp);
+  await t.apply(task('one'));
+  await t.advance('6m');
+  await expect.poll(() => t.list(Event)).toMatchObject([{ reason: 'ReplacementBlocked' }]);
+});
+
 it('an annotation children.k8sop.dev/… stays in a pod template, and gets one warning per kind', async () => {
   const log = new CapturedLog();
   const inventory = 'children.k8sop.dev/tasks.example.com';

@@ -122,11 +122,14 @@ export class ObjectApplier {
   }
 
   async #finish(child: PlannedChild, admission: ChildAdmission, applied: Applied): Promise<KubeObject> {
-    const { spec, replacement, formerChildren } = this.#environment;
+    const { spec, replacement, blockedReplacements, formerChildren } = this.#environment;
     const { advice } = this.#reconcile;
     const { kind, desired, keeps } = child;
     const object = await this.#children.kept.afterApply({ kind, seen: applied.object }, keeps);
-    if (child.onImmutable !== 'fail') replacement.created(object);
+    if (child.onImmutable !== 'fail') {
+      replacement.created(object);
+      blockedReplacements.reportIfOverdue(object, this.#reconcile); // a manifest that was reverted matches the terminating child
+    }
     if (!isWatchedWhole(spec, kind)) formerChildren.note(object);
     if (applied.takeover !== undefined) await this.#reportTakeover(object, applied.takeover, child);
     advice.onChild(kind);
