@@ -289,7 +289,8 @@ it('a blocked replacement is reported also after its field was reverted', async 
   await t.apply(task('two'));
   await t.until(Job, 'a', (job) => job.metadata.deletionTimestamp);
   await t.apply(task('one'));
-  await t.advance('6m');
+  await t.advance('2m');
+  await t.restart();
   await expect.poll(() => t.list(Event)).toMatchObject([{ reason: 'ReplacementBlocked' }]);
 });
 
