@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { type LogStore, type NodeId, RaftError, restoreBackup } from '@k8sop/raft-core';
 import { isForeign } from '../format-version.ts';
 import { openLevelLogStore } from '../open-level-log-store.ts';
-import { fileError } from '../storage-error.ts';
+import { fileError, isDiskFull } from '../storage-error.ts';
 
 export interface RestoreDirectoryOptions {
   readonly file: string;
@@ -18,7 +18,7 @@ export interface RestoreDirectoryOptions {
 
 /**
  * Creates the data directory of a new cluster's only voter, with a random uuid and cluster id. A restore that fails removes its files.
- * No node starts on the files of a restore that was killed.
+ * No node starts on the data of a restore that was killed.
  * @throws `RAFT_INVALID_INPUT` for a corrupt file or a used directory, `RAFT_INVALID_OPTION`, `STORAGE_*`, the signal's reason.
  */
 export async function restoreDataDirectory(options: RestoreDirectoryOptions): Promise<void> {
@@ -45,7 +45,13 @@ async function createStore(directory: string): Promise<LogStore> {
     return [];
   });
   if (names.some(isForeign)) throw usedDirectoryError(directory);
-  const store = await openLevelLogStore({ directory });
+  const store = await openLevelLogStore({ directory }).catch(async (cause: unknown) => {
+    if (!isDiskFull(cause)) throw cause;
+    await removeStore(directory);
+    throw new RaftError('STORAGE_FULL', `no room for a store in ${directory}; free some space, and restore again`, {
+      cause,
+    });
+  });
   const { identity } = await store.load({ signal: new AbortController().signal });
   if (identity.startCount === 1) return store;
   await store[Symbol.asyncDispose]();
