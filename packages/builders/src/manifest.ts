@@ -131,7 +131,11 @@ export abstract class ClusterManifest<T extends KubeObject, M extends string = n
   protected override check(object: T, report: Report): void {
     const { apiVersion, kind } = this.constructor as unknown as Kind<T>;
     if (object.apiVersion !== apiVersion || object.kind !== kind) {
-      report('TYPE', 'kind', `is ${object.apiVersion} ${object.kind}, not ${apiVersion} ${kind}`);
+      report(
+        'TYPE',
+        'kind',
+        `is ${object.apiVersion} ${object.kind}, not ${apiVersion} ${kind}; set apiVersion and kind`,
+      );
     }
     checkMetadata(object.metadata, report, this.nameRule, this.apiType === 'a');
   }

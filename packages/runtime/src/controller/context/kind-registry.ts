@@ -21,6 +21,12 @@ export class KindRegistry {
     const known =
       this.#kinds.get(kindId(object)) ?? (kindOf(object.apiVersion, object.kind) as ResourceKind | undefined);
     if (known !== undefined) return known;
+    if (object.apiVersion === undefined || object.kind === undefined) {
+      throw new RuntimeError(
+        'KIND_UNKNOWN',
+        'the object lacks apiVersion or kind; set both, or wrap it, as in Deployment.from(model)',
+      );
+    }
     throw new RuntimeError(
       'KIND_UNKNOWN',
       `no kind ${object.kind} in ${object.apiVersion} is built in; pass its token to .owns() or .watches() ` +
