@@ -55,6 +55,17 @@ describe.skipIf(!mountable)(`a full disk${where}`, { timeout: 120_000 }, () => {
     });
   });
 
+  it('keeps no file of a restore that finds no room to create its store', () => {
+    const directory = newDirectory();
+    const options = { directory, file: join(import.meta.dirname, 'golden/format-1.backup'), id: 1 };
+    const script = `const { restoreDataDirectory } = await import('${new URL('../src/index.ts', import.meta.url).href}');
+      const code = await restoreDataDirectory(${JSON.stringify(options)}).catch((error) => error.code);
+      console.log(JSON.stringify({ code, files: fs.readdirSync(${JSON.stringify(directory)}) }));`;
+    const command = [smallDisk.replace('size=80m', 'nr_inodes=7'), directory, ...node.slice(0, 2), '--eval', script];
+    const result = resultOf(spawnSync('unshare', ['-rm', 'sh', '-c', ...command], { encoding: 'utf8' }));
+    expect(result).toEqual({ code: 'STORAGE_FULL', files: [] });
+  });
+
   it('that the log itself fills still accepts votes, the snapshot and the compaction that empty it', () => {
     const result = runScenario('own-growth') as { acknowledged: number };
     const { acknowledged } = result;
