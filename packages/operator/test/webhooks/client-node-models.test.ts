@@ -4,11 +4,13 @@ import { Operator } from '@k8sop/operator';
 import { Agent, request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
 import { testOperator } from '../test-operator.ts';
+import { captureWarnings } from '../../../builders/test/process-warnings.ts';
 
 it.each([
   { key: '_from', warning: expect.stringMatching(/mutate\(NetworkPolicy\).*_from.*dumpYaml/) },
   { key: 'from', warning: undefined },
 ])('a patch gets one warning only if it adds a renamed key: $key', async ({ key, warning }) => {
+  const processWarnings = captureWarnings();
   const operator = new Operator(NetworkPolicy).mutate(NetworkPolicy, { on: ['CREATE'] }, ({ object }) => {
     const ingress = [80, 443].map((port) => ({ ports: [{ port }], [key]: [{ podSelector: {} }] }));
     object.spec = { ...object.spec, ingress };
@@ -26,4 +28,5 @@ it.each([
 
   expect(await response.body.json()).toMatchObject({ kind: 'NetworkPolicy' });
   expect(response.headers['warning']).toEqual(warning);
+  expect(processWarnings[0]).toEqual(warning);
 });

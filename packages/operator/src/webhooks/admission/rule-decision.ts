@@ -1,5 +1,5 @@
 /** Decides the requests of `.mutate()` and `.validate(kind, …)`. The API server sends objects in the version of the rule's kind. */
-import { conversionAdvice, modelRenamesKeys, renamedKeysIn } from '@k8sop/builders/internal';
+import { conversionAdvice, modelRenamesKeys, renamedKeysIn, warnOnce } from '@k8sop/builders/internal';
 import type { KubeObject } from '@k8sop/runtime';
 import { conversionFailureOf } from '../conversion-annotations.ts';
 import type { VersionedObject } from '../conversion/converter.ts';
@@ -78,10 +78,10 @@ export async function decideAll<Rule extends AdmissionRule>(
     verdicts.push(verdict);
     object = next;
   }
-  const warnings = [
-    ...verdicts.flatMap((verdict) => verdict.warnings ?? []),
-    ...renamedKeyWarnings(review.object, object),
-  ];
+  const renamed = renamedKeyWarnings(review.object, object);
+  // Few clients show the warnings of a response, and a test shows none.
+  for (const warning of renamed) warnOnce('K8SOP_RENAMED_KEY', `renamed key of ${object.kind}`, warning);
+  const warnings = [...verdicts.flatMap((verdict) => verdict.warnings ?? []), ...renamed];
   const verdict = verdicts.find((one) => !one.allowed) ?? patched(jsonPatch(review.object, object));
   return warnings.length === 0 ? verdict : { ...verdict, warnings };
 }
