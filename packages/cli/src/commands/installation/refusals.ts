@@ -76,7 +76,7 @@ function assertOfInstallation(object: KubeObject, installation: InstallationName
   const title = titleOf(object);
   if (managedFields.some(({ manager }) => manager === 'kubectl-client-side-apply') && object.kind !== 'Namespace') {
     const fix =
-      'apply the installed release once with kubectl apply --server-side --force-conflicts, which overwrites later edits of its fields';
+      'apply the installed release once, which overwrites later edits of its fields, with kubectl apply --server-side --force-conflicts';
     throw rejection(
       `${title} was applied client-side, so ${verb === 'deploy' ? 'fields that a release drops' : 'objects'} would stay; ${fix}`,
     );
