@@ -50,7 +50,7 @@ describe('refuses', () => {
     for (const object of objects)
       await t.cluster.client.create(resourceOf(object), object, { fieldManager: 'kubectl-client-side-apply', signal });
     await expect(t.deploy(await release({}))).rejects.toThrow(
-      'apply the installed release once with kubectl apply --server-side',
+      'apply the installed release once, which overwrites later edits of its fields, with kubectl apply --server-side',
     );
   });
 
