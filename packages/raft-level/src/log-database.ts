@@ -125,6 +125,8 @@ export class LogDatabase {
     readonly entries: readonly Entry[];
     readonly generation: number | undefined;
   }): Promise<void> {
+    const isOnlyAppend = batch.removeFrom > batch.removeTo && batch.generation === undefined;
+    if (isOnlyAppend && batch.entries.length === 1) return await this.#put(batch.entries[0] as Entry);
     const chained = this.#level.batch();
     for (let index = batch.removeFrom; index <= batch.removeTo; index++) chained.del(entryKey(index));
     for (const entry of batch.entries) {
@@ -149,6 +151,12 @@ export class LogDatabase {
 
   async close(): Promise<void> {
     await this.#level.close();
+  }
+
+  /** Unlike a chained batch, a put creates no native object that the garbage collector must finalize. */
+  async #put(entry: Entry): Promise<void> {
+    const key = entryKey(entry.index);
+    await this.#guard(this.#level.put(key, encodeEntry(entry, key), { sync: true }));
   }
 
   async #removeSlices(gte: Uint8Array, lt: Uint8Array, signal: AbortSignal): Promise<void> {
