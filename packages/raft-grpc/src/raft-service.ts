@@ -3,7 +3,12 @@ import { type DescMessage, fromBinary, type MessageShape, toBinary } from '@bufb
 import type { MethodDefinition } from '@grpc/grpc-js';
 import * as wire from './gen/k8sop/raft/v1/raft_pb.js';
 
-const view = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+/** V8 keeps an array of this size on its heap, and a view would first move it out. A copy is cheaper. */
+const maxOnHeapBytes = 64;
+const asBuffer = (bytes: Uint8Array): Buffer =>
+  bytes.byteLength <= maxOnHeapBytes
+    ? Buffer.from(bytes)
+    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 /**
  * Converts to a plain `Uint8Array`, because message data reaches storage and state machines. The log keeps it for long,
  * and a view would retain its whole buffer, so a small frame in a large buffer is copied.
@@ -23,9 +28,9 @@ function method<I extends DescMessage, O extends DescMessage>(
     path: `/${wire.RaftService.typeName}/${name}`,
     requestStream: stream,
     responseStream: stream,
-    requestSerialize: (message) => view(toBinary(input, message)),
+    requestSerialize: (message) => asBuffer(toBinary(input, message)),
     requestDeserialize: (bytes) => fromBinary(input, plain(bytes)),
-    responseSerialize: (message) => view(toBinary(output, message)),
+    responseSerialize: (message) => asBuffer(toBinary(output, message)),
     responseDeserialize: (bytes) => fromBinary(output, plain(bytes)),
   };
 }

@@ -170,8 +170,9 @@ export function controlMessage({ term, frame }: wire.ControlFrame, ends: Ends): 
   }
 }
 
+/** Each commit sends these frames, so they are literals: `create` would copy each field by reflection. */
 export function replicateFrame(message: ReplicateMessage): wire.ReplicateFrame {
-  return create(wire.ReplicateFrameSchema, { term: BigInt(message.term), frame: replicateBody(message) });
+  return { $typeName: wire.ReplicateFrameSchema.typeName, term: BigInt(message.term), frame: replicateBody(message) };
 }
 
 function replicateBody(message: ReplicateMessage): wire.ReplicateFrame['frame'] {
@@ -181,40 +182,46 @@ function replicateBody(message: ReplicateMessage): wire.ReplicateFrame['frame'] 
     case 'appendAccepted':
       return {
         case: 'accepted',
-        value: create(wire.AppendAcceptedSchema, {
+        value: {
+          $typeName: wire.AppendAcceptedSchema.typeName,
           matchIndex: BigInt(message.matchIndex),
           round: BigInt(message.round),
-        }),
+        },
       };
     case 'appendRejected':
       return {
         case: 'rejected',
-        value: create(wire.AppendRejectedSchema, {
+        value: {
+          $typeName: wire.AppendRejectedSchema.typeName,
           rejectedIndex: BigInt(message.rejectedIndex),
           hintIndex: BigInt(message.hintIndex),
           hintTerm: BigInt(message.hintTerm),
           round: BigInt(message.round),
-        }),
+        },
       };
   }
 }
 
 function appendBody(message: AppendRequest): wire.AppendRequest {
-  return create(wire.AppendRequestSchema, {
+  return {
+    $typeName: wire.AppendRequestSchema.typeName,
     prevIndex: BigInt(message.prevIndex),
     prevTerm: BigInt(message.prevTerm),
-    entries: message.entries.map(({ term, type, data }) =>
-      create(wire.EntrySchema, { term: BigInt(term), type: wireTypes[type], data: data as Uint8Array<ArrayBuffer> }),
-    ),
+    entries: message.entries.map(({ term, type, data }) => ({
+      $typeName: wire.EntrySchema.typeName,
+      term: BigInt(term),
+      type: wireTypes[type],
+      data: data as Uint8Array<ArrayBuffer>,
+    })),
     commit: BigInt(message.commit),
     round: BigInt(message.round),
     promiseMs: message.promiseMs,
-  });
+  };
 }
 
 /** @throws a malformed-frame error for anything but one of the replication messages. */
-export function replicateMessage({ term, frame }: wire.ReplicateFrame, ends: Ends): Message {
-  const head = { ...ends, term: count(term, 'term') };
+export function replicateMessage({ term, frame }: wire.ReplicateFrame, { from, to }: Ends): Message {
+  const head = { from, to, term: count(term, 'term') };
   switch (frame.case) {
     case 'append':
       return { type: 'append', ...head, ...appendFields(frame.value) };
