@@ -76,6 +76,15 @@ async function snapshotAt(store: LogStore, index: number, text: string): Promise
   await sink.finish({ signal });
 }
 
+describe('append', () => {
+  it('asks LevelDB to sync a single entry', async () => {
+    await using store = await openStore(newDirectory());
+    using put = vi.spyOn(ClassicLevel.prototype, 'put');
+    await fill(store, 1);
+    expect(put).toHaveBeenCalledExactlyOnceWith(expect.anything(), expect.anything(), { sync: true });
+  });
+});
+
 describe('restart', () => {
   it('keeps identity, cluster, hard state and log, and counts the starts', async () => {
     const directory = newDirectory();
