@@ -87,7 +87,11 @@ export const scenarios: readonly Scenario[] = [
       await install.apply({ FINALIZE: 'true' });
       await install.rolledOut();
       const metadata = { name: 'shop', namespace: name };
-      await cluster.apply([{ apiVersion: `${name}.example.com/v1`, kind: 'Database', metadata, spec: { size: 1 } }]);
+      const database = { apiVersion: `${name}.example.com/v1`, kind: 'Database', metadata, spec: { size: 1 } };
+      await install.until('kube-proxy routes the conversion to the ready pods', async () => {
+        await cluster.apply([database]);
+        return true;
+      });
       await install.kubectl(
         'wait',
         `${resource}/shop`,
