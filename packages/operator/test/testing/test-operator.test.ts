@@ -84,12 +84,16 @@ describe('testOperator', () => {
       within,
       workloads: true,
     });
-    t.api.simulate({ image: 'slow:1' }, { readyAfter: '5m' });
+    t.api.simulate({ image: 'slow:1' }, { startsAfter: '1m', readyAfter: '5m' });
     await t.apply(note('slow:1'));
     await t.until(Deployment, 'first', ({ status }) => status?.unavailableReplicas === 1);
-    await t.advance('6m');
-    const { status } = await t.until(Note, 'first', (found) => found.status?.runs === 1);
-    expect(status).toEqual({ runs: 1 });
+    await t.until(Note, 'first', ({ status }) => status?.runs === 0);
+    // Each delay begins when the simulated kubelet reaches its step, and `t.advance` waits only for the operator.
+    const statusAfterAdvance = async () => {
+      await t.advance('6m');
+      return (await t.get(Note, 'first'))?.status;
+    };
+    await expect.poll(statusAfterAdvance, { timeout: 40_000 }).toEqual({ runs: 1 });
   });
 
   it('fails when the operator does more than its manifests grant', async () => {
