@@ -97,7 +97,9 @@ function mayBootstrap({ own, responses }: EnterFacts, cluster: ClusterName): boo
 function reasonWithoutLeader({ own, initialMembers, responses, unreachable }: EnterFacts): string {
   const member = responses.find(({ hello }) => hello.clusterId !== '')?.hello;
   if (member !== undefined) {
-    const advice = 'start its other members, or restore a backup if a majority of its disks is lost';
+    const advice =
+      'start its other members, or restore a backup if a majority of its disks is lost. ' +
+      'If it has never had a leader, stop all nodes, move their data directories aside, and start them with the same initial members';
     return `${describeMember(member)}, which has no leader; ${advice}`;
   }
   if (own.clusterId !== '') {

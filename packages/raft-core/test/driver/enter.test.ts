@@ -14,6 +14,21 @@ it('bootstraps only with all initial members, and reports the missing member onc
   expect(world.leader.identity.clusterId).toMatchInlineSnapshot(`"b609e074512697d3"`); // every release derives this id from these uuids
 });
 
+it('reports how to repeat a first start that differing initialMembers have stalled', async () => {
+  await using world = new DiskWorld();
+  for (const id of world.ids) await world.startDriver(id);
+  world.enter(3, { initialMembers: [2, 3] });
+  await world.run(5);
+  for (const id of [1, 2]) world.enter(id);
+  await world.run(300);
+  expect(world.leaders).toEqual([]);
+  expect(world.node(1).waits.at(-1)).toContain('start them with the same initial members');
+  await world.wipe(1, 2, 3);
+  await world.start(1, 2, 3);
+  await world.run(80);
+  expect(world.leaders).toHaveLength(1);
+});
+
 it('makes an initial member a voter even if the others elect a leader before its call', async () => {
   await using world = new DiskWorld();
   await world.startDriver(3);
