@@ -84,7 +84,8 @@ function casOf(key: string, body: string): KvCommand {
 
 async function changeMember(driver: RaftDriver, id: NodeId, add: boolean): Promise<ApiResponse> {
   const member = memberOf(driver.status().configuration, id);
-  if (member === undefined) return { status: 404, body: { error: `node ${id} is not a member; start it with --join` } };
+  if (member === undefined)
+    return { status: 404, body: { error: `node ${id} is not a member; start it with --join on an empty directory` } };
   const step: ChangeStep = add ? { type: 'addVoter', member } : { type: 'remove', id };
   await driver.changeConfiguration(
     { transition: 'auto', steps: [step] },
