@@ -61,6 +61,8 @@ export abstract class Fluent<T extends object, M extends string = never> {
 
   /** Names the calls still missing; only a builder where it is `never` can be applied. Never present at run time. */
   declare readonly '~missing': M;
+  /** `k8sop-manifests check` reports the discarded calls of a class with this mark. Never present at run time. */
+  declare protected readonly '~immutable': true;
   /** Not enumerable, so that a builder in a log line or a spread never shows content such as that of a Secret. */
   declare protected readonly state: FluentState<T>;
 

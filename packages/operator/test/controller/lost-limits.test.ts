@@ -100,6 +100,31 @@ describe('the scope of an operator', () => {
   });
 });
 
+describe('a second .selector()', () => {
+  it('gets a warning exactly if it drops a label, also after strict()', async () => {
+    const calls = fc.array(fc.subarray(['a', 'b', 'c'], { minLength: 1 }), { minLength: 1, maxLength: 3 });
+    const property = fc.asyncProperty(calls, async (keysByCall) => {
+      const warnings = captureWarnings();
+      strict();
+      const selectors = keysByCall.map((keys, index) => keys.map((key) => `${key} in (x,${index})`).join());
+      await selectors.reduce((one, labels) => one.selector(labels), sites()).manifests();
+      const dropped = keysByCall.flat().filter((key) => !keysByCall.at(-1)?.includes(key));
+      expect(warnings).toEqual(dropped.slice(0, 1).map((key) => expect.stringContaining(`excludes (${key})`)));
+    });
+    await fc.assert(property, { numRuns: 30 });
+  });
+
+  it.each([
+    ['metadata.namespace=a', [expect.stringContaining('(metadata.name)')]],
+    ['metadata.name==blog', []],
+    [undefined, []],
+  ])('with the fields %s gets a warning only if it drops a field', async (fields, expected) => {
+    const warnings = captureWarnings();
+    await sites().selector('a=b', 'metadata.name!=shop').selector('', fields).manifests();
+    expect(warnings).toEqual(expected);
+  });
+});
+
 describe('a discarded call', () => {
   it.each([
     ['withLeaderElection', new LeaseElection('sites')],
@@ -169,6 +194,18 @@ describe('a list', () => {
     expect(await listed({ labels: new Labels() as never })).toEqual([
       expect.stringContaining('use the option selector'),
     ]);
+  });
+
+  it.each<[object, string[]]>([
+    [{ labelSelector: 'scratch' }, ['labelSelector']],
+    [{ fieldSelector: 'metadata.name=draft', labels: 'scratch' }, ['fieldSelector']],
+    [{ labelSelector: 'scratch', labels: 'scratch' }, []],
+    [{ labelSelector: undefined, fieldSelector: '' }, []],
+  ])('with %j warns of the ignored options %j, also after strict()', async (query, ignored) => {
+    const warnings = captureWarnings();
+    strict();
+    expect(await listed(query)).toEqual([expect.stringMatching(/^draft/)]);
+    expect(warnings).toEqual(ignored.map((option) => expect.stringContaining(`has no option ${option}`)));
   });
 
   const unlimited = [
@@ -262,5 +299,27 @@ describe('testOperator', () => {
       await t.until(Deployment, 'a');
     }
     expect(warnings).toEqual(expected);
+  });
+
+  const writing = (first: (ctx: HandlerContext<typeof Site>) => unknown = nothing) =>
+    sites(async (ctx) => {
+      await first(ctx);
+      await ctx.apply(new Secret('a'));
+    }).uses(Secret, ['create', 'patch']);
+  const get = ".uses(Secret, ['get'])";
+
+  it.each([
+    ['before an apply', writing(), []],
+    ['beside another missing verb', writing((ctx) => ctx.delete(Secret, 'b')), ["Add .uses(Secret, ['delete'])."]],
+    ['of the handler', writing((ctx) => ctx.get(Secret, 'a')), [get]],
+    ['for .adoptExisting(false)', writing().adoptExisting(false), [get]],
+  ])('advises get only if the operator needs it: a read %s', async (_, operator, advice) => {
+    const warnings = captureWarnings();
+    {
+      await using t = await testOperator(operator, { rights: missing });
+      await t.apply(site());
+      await t.until(Secret, 'a');
+    }
+    expect(warnings).toEqual(advice.map((text) => expect.stringContaining(text)));
   });
 });

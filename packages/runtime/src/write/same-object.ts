@@ -18,15 +18,17 @@ interface ObjectAddress<T extends KubeObject> {
   readonly signal: AbortSignal;
   /** An operator that watches a kind has permission to `list` it, but perhaps not to `get` it. */
   readonly isWatched: boolean;
+  /** Whether the caller continues if the read is forbidden. */
+  readonly isOptional?: boolean;
 }
 
 /** Reads an object from the API server, with whichever of `get` and `list` is permitted. */
 export async function readCurrent<T extends KubeObject>(
   client: Pick<KubeClient, 'get' | 'listPage'>,
-  { kind, key, signal, isWatched }: ObjectAddress<T>,
+  { kind, key, signal, isWatched, isOptional = false }: ObjectAddress<T>,
 ): Promise<T | undefined> {
   const read = (lists: boolean): Promise<T | undefined> =>
-    lists ? readListed(client, kind, key, signal) : client.get(kind, key, { signal });
+    lists ? readListed(client, kind, key, signal) : client.get(kind, key, { signal, isOptional });
   try {
     return await read(isWatched);
   } catch (error) {

@@ -65,7 +65,8 @@ export class OrphanDeletions {
     const { witness } = parseInventory(annotations?.[inventoryAnnotation(this.#spec)]);
     if (witness === undefined || witness.ownerUid !== uid) return false;
     try {
-      const live = await this.#ports.client.get(witness, { ...keyOf(owner), name: witness.name }, { signal });
+      const key = { ...keyOf(owner), name: witness.name };
+      const live = await this.#ports.client.get(witness, key, { signal, isOptional: true });
       if (live === undefined || live.metadata.uid !== witness.uid) return false;
       if (hasOwnChildLabel(live)) return false; // k8sop itself has removed the reference of a kept child
       return !(live.metadata.ownerReferences ?? []).some((reference) => reference.uid === uid);
