@@ -19,6 +19,9 @@ jobs:
         script:
           - sim -- raft --runs 2000
           - sim -- raft --runs 2000 --driver
+          - sim -- raft --majority --runs 5000 --seed $K8SOP_TEST_SEED
+          - sim -- raft --majority --runs 1000 --driver --seed $K8SOP_TEST_SEED
+          - sim -- disks --runs 2000 --seed $K8SOP_TEST_SEED
           - sim -- runtime --runs 5000
           - sim -- runtime --kinds --runs 2000
           - sim -- writes --runs 500
@@ -41,7 +44,7 @@ jobs:
       - uses: ./.github/actions/set-up
       - name: Allow the namespaces in which tests run control planes
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Draw a seed for the property tests
+      - name: Draw a seed for the property tests and models
         run: echo "K8SOP_TEST_SEED=$((RANDOM * 32768 + RANDOM))" | tee -a "$GITHUB_ENV"
       - run: npm run ${{ matrix.script }}
 

@@ -1,4 +1,5 @@
 /** All mutants, by subject. */
+import { confirmationMutants } from './confirmation.ts';
 import { driverMutants } from './driver.ts';
 import { electionMutants } from './elections.ts';
 import { leaseMutants } from './leases.ts';
@@ -14,6 +15,7 @@ export const mutants: readonly Mutant[] = [
   ...electionMutants,
   ...replicationMutants,
   ...membershipMutants,
+  ...confirmationMutants,
   ...stallMutants,
   ...driverMutants,
 ];

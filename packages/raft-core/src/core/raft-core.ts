@@ -36,8 +36,8 @@ export interface RaftCore {
   /** A copy of the node's state. */
   status(): RaftStatus;
   /**
-   * True on a leader when a majority of the current members knows that its configuration is committed, and no joint
-   * phase is about to be left automatically: removed members are no longer needed.
+   * True on a leader when the logs of a majority of the voters prove that its configuration is committed, and no joint
+   * phase is about to be left automatically: removed members are no longer needed, even after a power cut.
    */
   isConfigurationKnown(): boolean;
   /** Sets this node's random election wait until the next draw; for scripts and tests. Integer ≥ 1. */

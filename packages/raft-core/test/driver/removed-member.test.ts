@@ -24,6 +24,17 @@ async function four(): Promise<{ leader: WatchedNode; id: number; others: readon
   return { leader, id, others: voters.filter((other) => other !== id) as [number, number, number] };
 }
 
+/** Lets the leader apply a change, and then blocks the followers' disks before its confirmation arrives. */
+async function stallConfirmation(leader: WatchedNode): Promise<void> {
+  leader.hold('append');
+  await world.turn();
+  for (const node of world.nodes.values()) if (node !== leader) node.hold('append');
+  leader.release('append');
+  await world.turn();
+}
+
+const releaseDisks = (): void => world.nodes.forEach((node) => node.releaseAll());
+
 const voterCount = (id: number): number | undefined => world.nodes.get(id)?.driver.status().configuration.voters.length;
 
 describe('a removed member', () => {
@@ -34,16 +45,38 @@ describe('a removed member', () => {
     const done = leader.driver.changeConfiguration(removal(gone)).then(() => {
       resolved = true;
     });
-    await world.turn();
-    // Applied here, but no other node knows yet: stopping the removed member now could lose the cluster.
+    await stallConfirmation(leader);
+    await world.run(6);
+    // Applied here, but no other disk proves it yet: stopping the removed member now could lose the cluster.
     expect(leader.driver.status().configuration.voters).toHaveLength(3);
-    expect(others.map(voterCount)).toEqual([4, 4, 4]);
     expect(resolved).toBe(false);
+    releaseDisks();
     await world.run(6);
     expect(resolved).toBe(true);
     expect(others.slice(0, 2).map(voterCount)).toContain(3);
     await done;
   });
+
+  it.for(['leave', 'addVoter of a follower', 'addVoter of the leader'] as const)(
+    'lets a repeated %s wait for the confirmation',
+    async (call) => {
+      const { leader, id, others } = await four();
+      void leader.driver.changeConfiguration(removal(others[2]));
+      await stallConfirmation(leader);
+      const calls = {
+        leave: () => world.nodes.get(others[2])!.driver.leave(id),
+        'addVoter of a follower': () => leader.driver.addVoter(others[0]),
+        'addVoter of the leader': () => leader.driver.addVoter(id),
+      };
+      const results: unknown[] = [];
+      void calls[call]().then((result) => results.push(result));
+      await world.run(10);
+      expect(results).toEqual([]);
+      releaseDisks();
+      await world.run(6);
+      expect(results).toEqual([call === 'leave' ? { type: 'left' } : undefined]);
+    },
+  );
 
   it('may be stopped together with the leader as soon as its removal resolves: the other two continue', async () => {
     const { leader, others } = await four();
@@ -83,7 +116,7 @@ describe('a removed member', () => {
   it('has an unknown outcome if the leader is partitioned before a majority knows', async () => {
     const { leader, id, others } = await four();
     const outcome = failureOf(leader.driver.changeConfiguration(removal(others[2])));
-    await world.turn();
+    await stallConfirmation(leader);
     expect(leader.driver.status().configuration.voters).toHaveLength(3);
     for (const other of others) world.network.cut(id, other);
     await world.run(60);
@@ -97,12 +130,13 @@ describe('a removed member', () => {
     const { leader, others } = await four();
     const controller = new AbortController();
     const outcome = failureOf(leader.driver.changeConfiguration(removal(others[2]), { signal: controller.signal }));
-    await world.turn();
+    await stallConfirmation(leader);
     controller.abort(new Error('no patience'));
     expect(await outcome).toEqual(new Error('no patience'));
+    releaseDisks();
     await world.run(10);
     const second = failureOf(leader.driver.changeConfiguration(removal(others[1])));
-    await world.turn();
+    await stallConfirmation(leader);
     await leader.driver[Symbol.asyncDispose]();
     expect(await second).toMatchObject({ code: 'RAFT_OUTCOME_UNKNOWN' });
   });

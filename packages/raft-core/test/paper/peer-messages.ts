@@ -141,3 +141,11 @@ export function settled(script: ScriptedCluster): ScriptedCluster {
   script.run(4);
   return script;
 }
+
+/** Ticks and settles while messages of some are lost. */
+export function runWithout(script: ScriptedCluster, drops: (message: Message) => boolean, ticks: number): void {
+  for (let i = 0; i < ticks; i++) {
+    script.tick();
+    script.settle(drops);
+  }
+}

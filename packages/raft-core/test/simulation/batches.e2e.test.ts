@@ -30,3 +30,21 @@ it.for([
     expect(unknown / operations).toBeLessThan(maxUnknownShare);
   },
 );
+
+it.for([
+  { layer: 'core', count: 200, run: runSimulation, flag: '' },
+  { layer: 'driver', count: 60, run: runDriverSimulation, flag: ' --driver' },
+] as const)(
+  'any-majority: the $layer commits with only a majority healed, in $count runs',
+  { timeout: 300_000 },
+  async ({ count, run, flag }) => {
+    const endings = [];
+    for (let seed = 1; seed <= count; seed++) {
+      const options = { seed, ticks: 500, majority: true, settle };
+      const { violation, ending } = await run(options);
+      expect(violation, `repeat: npm run sim --${flag} --majority --runs 1 --ticks 500 --seed ${seed}`).toBeNull();
+      endings.push(ending);
+    }
+    expect(endings.filter((ending) => ending === 'committed').length).toBeGreaterThan(0.9 * count);
+  },
+);

@@ -9,12 +9,14 @@ it('lets a voter that does not know its own promotion learn it from the candidat
   const script = new ScriptedCluster({ voters: [1], learners: [2] });
   script.elect(1);
   script.change(1, { transition: 'auto', steps: [{ type: 'addVoter', member: { id: 2, uuid: scriptedUuid(2) } }] });
-  script.settle();
-  script.compact(1, script.status(1).applied + 1);
+  script.process(1);
+  script.persist(1);
 
-  // One more entry reaches only the follower's disk; then both die, and the follower loses its commit index.
+  // One more entry reaches only the follower's disk, and the confirmation reaches none. Then both die.
   script.propose(1, Uint8Array.of(1));
   script.process(1);
+  script.apply(1);
+  script.compact(1, script.status(1).applied + 1);
   script.deliver();
   script.process(2);
   script.persist(2);

@@ -33,9 +33,21 @@ export class CommittedHistory {
   /** Latest committed configuration and its index. */
   configuration: Configuration | null = null;
   configurationIndex: LogIndex = 0;
+  /** The configuration before the latest, until a leader reports that change as resolved. */
+  #previousConfiguration: Configuration | null = null;
+
+  /** The cluster may need a majority of each of these. */
+  get neededConfigurations(): readonly Configuration[] {
+    return [this.#previousConfiguration, this.configuration].filter((configuration) => configuration !== null);
+  }
 
   get lastIndex(): LogIndex {
     return this.#entries.length;
+  }
+
+  /** A leader reports that the membership changes up to `applied` have resolved. */
+  changeResolved(applied: LogIndex): void {
+    if (applied >= this.configurationIndex) this.#previousConfiguration = null;
   }
 
   /** Gives a client's command its number. */
@@ -90,6 +102,7 @@ export class CommittedHistory {
   #apply(entry: Entry): void {
     this.#machine.note(entry.index, entry.term);
     if (entry.type === 'configuration') {
+      this.#previousConfiguration = this.configuration;
       this.configuration = decodeConfiguration(entry.data) ?? null;
       this.configurationIndex = entry.index;
       hold(this.configuration !== null, 'S11', () => `configuration ${entry.index} does not decode`);

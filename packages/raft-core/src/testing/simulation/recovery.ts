@@ -1,5 +1,5 @@
 /**
- * The end of every run: faults have stopped, clock skew stays. Within 20 vote promises there is one leader with a
+ * The usual end of a run: faults have stopped, clock skew stays. Within 20 vote promises there is one leader with a
  * lease, each client has completed an operation, changes are finished and lost disks replaced; then clients stop, and
  * every member converges to the same state. A new member that is far behind, on slow disks, gets more time as long as
  * it makes progress.
@@ -28,13 +28,13 @@ export class Recovery {
     world.calm = true;
     world.note(0, () => 'calm');
     const before = this.#clients.map((client) => client.doneCount);
-    const endMs = world.nowMs + 20 * this.#promiseMs;
+    const endMs = world.nowMs + 20 * world.longestPromiseMs;
     yield* this.#until(endMs, () => this.#unsettled(before));
     for (const client of this.#clients) client.stop();
     const appliedCount = (): number => world.nodes.reduce((sum, { core }) => sum + (core?.applied ?? 0), 0);
     for (let before = -1; before < appliedCount() && this.#unequal() !== undefined; ) {
       before = appliedCount();
-      const roundMs = world.nowMs + 20 * this.#promiseMs;
+      const roundMs = world.nowMs + 20 * world.longestPromiseMs;
       yield* this.#until(roundMs, () => (appliedCount() > before ? undefined : this.#unequal()));
     }
   }
@@ -42,20 +42,12 @@ export class Recovery {
   *#until(endMs: number, problem: () => string | undefined): Generator<number, void, void> {
     const world = this.#world;
     for (let left = problem(); left !== undefined; left = problem()) {
-      if (world.nowMs >= endMs) this.#noteStates();
+      if (world.nowMs >= endMs) world.noteStatuses();
       const reason = left;
       hold(world.nowMs < endMs, 'liveness', () => reason);
       yield world.nowMs + 10;
       if (world.nowMs % 50 === 0) this.#administrator.repair();
     }
-  }
-
-  /** The longest vote promise that a node may have given or asks for. */
-  get #promiseMs(): number {
-    const { nodes, profile } = this.#world;
-    const inForce = nodes.map((node) => node.core?.timing.electionTimeoutMs ?? 0);
-    const given = nodes.map((node) => node.disk.hardState.promiseMs);
-    return Math.max(...profile.electionTimeoutsMs, ...inForce, ...given);
   }
 
   /** The first condition of recovery that is not met, or undefined. */
@@ -93,12 +85,5 @@ export class Recovery {
       hold(same, 'S7', () => `final state of ${node?.uuid} differs`);
     }
     return undefined;
-  }
-
-  /** Ends the trace of a run that does not recover with the status of each node. */
-  #noteStates(): void {
-    for (const { id, uuid, core } of this.#world.nodes) {
-      this.#world.note(id, () => `${uuid} ${core === null ? 'is down' : JSON.stringify(core.status())}`);
-    }
   }
 }
