@@ -2,7 +2,6 @@
 import type { AppendAccepted, AppendRejected, HeartbeatResponse } from '../message.ts';
 import { coverLapses, noteLateness, tickAdaptiveTiming } from './adaptive-timing.ts';
 import { advanceCommit } from './commit.ts';
-import { noteCaughtUp } from './conf-change.ts';
 import type { Tick } from './event.ts';
 import { readLapses } from './lapses.ts';
 import { renewLease } from './lease.ts';
@@ -10,6 +9,7 @@ import { beginTransfer, continueTransfer, tickTransfer } from './leadership-tran
 import { bestSuccessor } from './peers.ts';
 import { isDiskStalled, pendingWriteMs } from './persistence.ts';
 import type { Progress } from './progress/progress.ts';
+import { noteCaughtUp } from './promotion.ts';
 import { jointTally } from './quorum/majority.ts';
 import type { LeaderState } from './raft-state.ts';
 import { releaseReads } from './read-index.ts';
