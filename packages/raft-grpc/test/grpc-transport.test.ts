@@ -84,7 +84,7 @@ describe('a hello', () => {
     {
       why: 'another cluster',
       hello: { clusterId: 'other' },
-      says: 'cluster other, not c: if it is to join this one, move its data aside',
+      says: 'cluster other, not c: each side reports the other, so compare their data',
     },
     { why: 'another generation', hello: { generation: 2 }, says: 'generation' },
     { why: 'an unknown protocol', hello: { protocolMin: 7, protocolMax: 9 }, says: 'protocol' },

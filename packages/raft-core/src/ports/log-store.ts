@@ -55,10 +55,10 @@ export interface AppendBatch {
 }
 
 export interface LogStore extends AsyncDisposable {
-  /** State found at open. Resolves with the same facts until the first write. */
+  /** The current state, which includes every write that has resolved. A backup calls this on a running node. */
   load(options: WaitOptions): Promise<StoredState>;
 
-  /** Binds the storage to a cluster and generation. Durable when resolved; before the first entry or vote. */
+  /** Binds the storage to a cluster and generation. Durable when resolved; before the first entry or vote, and again after a restore. */
   saveCluster(
     cluster: { readonly clusterId: string; readonly generation: number },
     options: WaitOptions,

@@ -95,7 +95,11 @@ export class MemoryNetwork {
     const own = handler.hello();
     const key = `${own.uuid} hears ${theirs.uuid}`;
     const seen = this.#seen.get(key);
-    if (helloProblem(own, theirs, seen) !== undefined) return false;
+    const problem = helloProblem(own, theirs, seen);
+    if (problem !== undefined) {
+      handler.problem?.(`node ${theirs.id} ${problem}`);
+      return false;
+    }
     this.#seen.set(key, theirs);
     if (seen?.bootId !== theirs.bootId) handler.peerConnected(theirs);
     return true;
