@@ -231,6 +231,16 @@ describe.concurrent('k8sop deploy', () => {
     });
   });
 
+  it('reports what handlers skip under ctx.planning, and needs no consent for it', async () => {
+    await using t = await startCluster();
+    await t.kubectl.run(['create', 'configmap', 'main']);
+    const skipper = join(import.meta.dirname, 'fixtures/skipping-operator.ts');
+    expect(await t.run('deploy', skipper, '--image=skipper:1', '--no-build')).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/no changes seen\n +Not simulated: .* for 1 object\./),
+    });
+  });
+
   it('stops if a variable of the shell changes what the operator watches', async () => {
     await using t = await startCluster();
     expect(await t.start(['env', 'WATCH=default', ...deploying('shop:1')]).ended).toMatchObject({

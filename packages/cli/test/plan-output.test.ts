@@ -100,3 +100,9 @@ it.each<[string, (n: number) => Finding, RegExp]>([
   expect(markdown.length).toBeLessThanOrEqual(65_536);
   expect(markdown).toMatch(note);
 });
+
+it.each([planText, planMarkdown])('reports what handlers skip under ctx.planning: %o', (format) => {
+  const text = format({ ...planOf(), partlySimulated: 2 }, plain);
+  expect(text).toContain('No changes seen in 10 min');
+  expect(text).toContain('Not simulated: whatever the handlers skip under ctx.planning, for 2 objects.');
+});

@@ -1,6 +1,15 @@
 /** A plan for a pull request. All text from the cluster is inside code spans or blocks, so it cannot become a link, a mention or HTML. */
 import { isDisruptive, type Plan } from '@k8sop/operator/plan';
-import { actionWords, diffLines, headline, namesText, numberText, planRows, verdict } from './plan-rows.ts';
+import {
+  actionWords,
+  diffLines,
+  headline,
+  notSimulated,
+  namesText,
+  numberText,
+  planRows,
+  verdict,
+} from './plan-rows.ts';
 import { printable } from '../terminal.ts';
 
 /** GitHub rejects a comment of more than 65,536 characters. The rest is for the notes below, and for what a CI job adds. */
@@ -14,7 +23,7 @@ export function planMarkdown(plan: Plan, { diff }: { readonly diff: boolean }): 
     const what = summary.length > maxSummaryCharacters ? `${summary.slice(0, maxSummaryCharacters)}…` : summary;
     return `| ${words} | ${objects} | ${cell(what)} | ${namesText(names, cell)} |`;
   });
-  const parts = [`**${verdict(plan)}**`, headline(plan, code)];
+  const parts = [`**${verdict(plan)}**`, ...notSimulated(plan), headline(plan, code)];
   const room = (): number => maxCharacters - parts.join('\n\n').length;
   const leftOut = (all: readonly unknown[], shown: readonly unknown[], what: string): string[] => {
     const counts = `${numberText(all.length - shown.length)} of ${numberText(all.length)}`;

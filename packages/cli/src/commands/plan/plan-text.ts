@@ -1,7 +1,16 @@
 /** A plan for a terminal: one aligned row for each group of findings. */
 import { styleText } from 'node:util';
 import { isDisruptive, type Plan, type PlanAction } from '@k8sop/operator/plan';
-import { actionWords, diffLines, headline, namesText, numberText, planRows, verdict } from './plan-rows.ts';
+import {
+  actionWords,
+  diffLines,
+  headline,
+  notSimulated,
+  namesText,
+  numberText,
+  planRows,
+  verdict,
+} from './plan-rows.ts';
 import { printable } from '../terminal.ts';
 
 export interface TextOptions {
@@ -35,6 +44,7 @@ export function planText(plan: Plan, options: TextOptions): string {
     ...(table.length === 0 ? [] : ['', ...table]),
     '',
     paint('bold', verdict(plan)) + hint,
+    ...notSimulated(plan),
     '',
   ].join('\n');
 }
