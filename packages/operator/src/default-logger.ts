@@ -2,7 +2,7 @@
  * The default logger: JSON lines on stdout as pino writes them, by pino's own serializers. All of pino would also load worker threads
  * and their transports, which take memory.
  */
-import { type LogFields, type Logger, silentLogger } from '@k8sop/runtime';
+import { type LogFields, type Logger, redactFields, silentLogger } from '@k8sop/runtime';
 import serializers from 'pino-std-serializers';
 import { configure } from 'safe-stable-stringify';
 
@@ -48,7 +48,7 @@ function loggerWith(context: string, shown: readonly Level[]): Logger {
 /** Such as `,"namespace":"default"`. */
 function textOf(fields: LogFields): string {
   const named: LogFields = fields instanceof Error ? { err: fields } : fields;
-  return Object.entries(named)
+  return Object.entries(redactFields(named))
     .map(([name, value]) => {
       const text = jsonOf(name === 'err' ? errorOf(value) : value);
       return text === undefined ? '' : `,${JSON.stringify(name)}:${text}`;

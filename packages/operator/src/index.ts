@@ -70,6 +70,7 @@ export {
   type ObjectKey,
   type OnConflict,
   type OnImmutable,
+  redactError,
   type ExternalSource,
   type Patch,
   type PatchOptions,

@@ -1,5 +1,5 @@
 /** Adapts a pino logger, so that it receives an operator's log lines. */
-import type { LogFields, Logger } from '@k8sop/runtime';
+import { type LogFields, type Logger, redactFields } from '@k8sop/runtime';
 
 /** The methods of a pino logger that are used; every version of pino has them. */
 export interface PinoLogger {
@@ -10,13 +10,13 @@ export interface PinoLogger {
   child(fields: LogFields): PinoLogger;
 }
 
-/** Wraps a pino logger, such as one with the author's own transports. */
+/** Wraps a pino logger, such as one with the author's own transports. Errors pass through `redactError` first. */
 export function pinoLogger(logger: PinoLogger): Logger {
   return {
-    debug: (message, fields) => logger.debug(fields ?? {}, message),
-    info: (message, fields) => logger.info(fields ?? {}, message),
-    warn: (message, fields) => logger.warn(fields ?? {}, message),
-    error: (message, fields) => logger.error(fields ?? {}, message),
-    child: (fields) => pinoLogger(logger.child(fields)),
+    debug: (message, fields) => logger.debug(redactFields(fields ?? {}), message),
+    info: (message, fields) => logger.info(redactFields(fields ?? {}), message),
+    warn: (message, fields) => logger.warn(redactFields(fields ?? {}), message),
+    error: (message, fields) => logger.error(redactFields(fields ?? {}), message),
+    child: (fields) => pinoLogger(logger.child(redactFields(fields))),
   };
 }

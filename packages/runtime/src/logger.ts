@@ -6,7 +6,10 @@
 /** Lower-case field names; values must be JSON. `err` holds an Error. Never credentials. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** A structured logger: a constant message, and fields for what varies. `pinoLogger` adapts pino to it. */
+/**
+ * A structured logger: a constant message, and fields for what varies. `pinoLogger` adapts pino to it. A logger of your own gets the
+ * original error in `err`, which may hold credentials: pass it through `redactError`.
+ */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;

@@ -1,5 +1,5 @@
 /** Keeps the newest reconciles, warnings and errors of an operator, to explain why a condition was not met. */
-import { type LogFields, type Logger, silentLogger } from '@k8sop/runtime';
+import { type LogFields, type Logger, redactFields, silentLogger } from '@k8sop/runtime';
 
 const maxLines = 5;
 const maxReconciles = 5;
@@ -62,7 +62,7 @@ export class OperatorLog {
     const keep = (msg: string, fields: LogFields = {}): void => {
       this.#keepReconcile(fields);
       const passing = isReport(fields) ? ofOneReport : ofOneReconcile;
-      const lasting = Object.entries({ ...context, ...fields }).filter(([name]) => !passing.has(name));
+      const lasting = Object.entries(redactFields({ ...context, ...fields })).filter(([name]) => !passing.has(name));
       const details = JSON.stringify(Object.fromEntries(lasting), (_key, value: unknown) =>
         value instanceof Error ? withSourceLine(value) : value,
       );

@@ -81,3 +81,9 @@ it('masks keys and numbers of JSON only for long values', () => {
     'x-***': [null, true],
   });
 });
+
+it('masks the rest of a URL whose password an error has lost', () => {
+  const mask = new SecretMask();
+  mask.addValue(btoa('postgres://app:hunter2@db/shop'));
+  expect(mask.text('cannot reach postgres://app:***@db/shop')).toBe('cannot reach ***');
+});

@@ -5,7 +5,7 @@
  * Secrets also hold values such as `1` and `5432`, and replacing those everywhere would make a plan unreadable. So a value of fewer
  * than 8 characters is masked only as a whole word, and a value of fewer than 4 only as a whole string.
  */
-import type { KubeObject } from '@k8sop/runtime';
+import { type KubeObject, redactError } from '@k8sop/runtime';
 import { isSecret } from '../input/snapshot.ts';
 
 export const maskedValue = '***';
@@ -164,5 +164,7 @@ function formsOf(base64: string): readonly string[] {
   });
   // `URL` leaves a `%` as it is, so decoding also changes what looks like an escape in the value itself.
   const decoded = decoders.map(([escape, decode]) => plain.replaceAll(escape, decode));
-  return [...forms, ...decoded, ...embedded.filter((form) => form.length >= anywhereFrom)];
+  // An error's message quotes a URL without its password, and the rest of that URL is secret, too.
+  const redacted = forms.map((form) => String(redactError(form)));
+  return [...forms, ...redacted, ...decoded, ...embedded.filter((form) => form.length >= anywhereFrom)];
 }

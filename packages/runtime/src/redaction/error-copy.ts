@@ -1,0 +1,27 @@
+/** A copy of an error that serializers see only in part, and that code can use like the original. */
+import { inspect } from 'node:util';
+
+/** An error of the same class with `fields`. Its other members are not enumerable, and lead to the original. */
+export function errorCopy(original: Error, fields: PropertyDescriptorMap): Error {
+  const copy = new Error();
+  delete copy.stack;
+  Object.setPrototypeOf(copy, Reflect.getPrototypeOf(original));
+  for (const name of memberNames(original)) {
+    // The console prints these two even if they are not enumerable.
+    if (name === 'cause' || name === 'errors') continue;
+    Object.defineProperty(copy, name, { get: () => memberOf(original, name), configurable: true });
+  }
+  return Object.defineProperties(copy, { ...fields, [inspect.custom]: { value: undefined } });
+}
+
+function memberNames(object: object | null): readonly string[] {
+  if (object === null || object === Error.prototype) return [];
+  const own = Object.getOwnPropertyNames(object).filter((name) => !(name in Object.prototype));
+  return [...own, ...memberNames(Reflect.getPrototypeOf(object))];
+}
+
+/** Methods and getters may need the private fields of the original. */
+function memberOf(original: Error, name: string): unknown {
+  const member: unknown = Reflect.get(original, name);
+  return typeof member === 'function' ? member.bind(original) : member;
+}
