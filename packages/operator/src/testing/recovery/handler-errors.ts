@@ -1,5 +1,5 @@
 /** Classifies the error with which the last reconcile of an object ended. Pure. */
-import { isRuntimeError, type RuntimeErrorCode } from '@k8sop/runtime';
+import { isRuntimeError, redactError, RequeueError, type RuntimeErrorCode, TerminalError } from '@k8sop/runtime';
 
 /** The last reconcile of an object has thrown. */
 export interface HandlerFailure {
@@ -20,7 +20,13 @@ export function isProgrammingError(error: unknown): boolean {
   );
 }
 
-export function describeFailure({ id, error }: HandlerFailure): string {
+/** Whether the handler has decided to stop or to wait. */
+export function isDeliberate(error: unknown): boolean {
+  return error instanceof TerminalError || error instanceof RequeueError;
+}
+
+export function describeFailure({ id, error: thrown }: HandlerFailure): string {
+  const error = thrown instanceof Error ? redactError(thrown) : thrown;
   const cause = error instanceof Error && error.cause instanceof Error ? `: ${error.cause.message}` : '';
   return `the reconcile of ${id} keeps throwing ${String(error)}${cause}`;
 }
