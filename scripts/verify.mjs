@@ -3,9 +3,13 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { usePrograms } from '../e2e/harness/kubernetes-programs.ts';
+import { postgresPrograms } from '../e2e/harness/postgres-programs.ts';
 
 const [tier, ...filters] = process.argv.slice(2);
-if (tier === 'e2e') usePrograms();
+if (tier === 'e2e') {
+  usePrograms();
+  postgresPrograms(); // a download must not count against a test's timeout
+}
 const report = `results/${tier}.json`;
 rmSync(report, { force: true });
 

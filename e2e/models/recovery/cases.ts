@@ -194,7 +194,7 @@ export const recoveryCases: readonly RecoveryCase[] = [
   },
   {
     file: 'docs/how-to/external-resources.md',
-    marker: 'deletionPolicy',
+    marker: 'holdOf',
     async scenario(t, { User, users }) {
       users.clear();
       await t.apply(new Namespace('team'));

@@ -1,0 +1,11 @@
+import { operator } from './operator.ts';
+
+// Without its variables, pg would guess a server and a user, and connect without TLS.
+const required = ['INSTALLATION', 'PGHOST', 'PGUSER', 'PGDATABASE', 'PGSSLMODE'];
+const missing = required.filter((name) => !process.env[name]);
+if (missing.length > 0) {
+  console.error(`set ${missing.join(', ')} as README.md describes; to run without a server, use "npm run dev"`);
+  process.exit(1);
+}
+
+await operator.run();
