@@ -2,14 +2,18 @@
  * A power loss loses each write that no sync followed, and each new name that no sync of its directory followed,
  * however well the file itself was synced.
  */
-import { constants, readdirSync } from 'node:fs';
+import { constants, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { configurationOf } from '@k8sop/raft-core';
 import { afterAll, expect, it, vi } from 'vitest';
+import { setAsideDataDirectory, writeBackupFile } from '../src/index.ts';
 import { entry, newDirectory, openStore, removeDirectories, signal } from './data-directory.ts';
 
 /** What each directory held when it was last synced. */
 const durable = new Map<string, readonly string[]>();
+/** The same at its first sync. */
+const firstDurable = new Map<string, readonly string[]>();
 /** Whether the last write to each file has reached the disk. */
 const synced = new Map<string, boolean>();
 
@@ -26,6 +30,7 @@ vi.mock(import('node:fs/promises'), async (original) => {
     return Object.assign(handle, {
       sync: async () => {
         if (isDirectory) durable.set(name, readdirSync(name));
+        if (isDirectory && !firstDurable.has(name)) firstDurable.set(name, readdirSync(name));
         await sync();
         synced.set(name, true);
       },
@@ -39,7 +44,11 @@ vi.mock(import('node:fs/promises'), async (original) => {
       },
     });
   };
-  return { ...files, open };
+  const writeFile: typeof files.writeFile = async (path, data, options) => {
+    await files.writeFile(path, data, options);
+    synced.set(path as string, typeof options === 'object' && options?.flush === true);
+  };
+  return { ...files, open, writeFile };
 });
 
 afterAll(removeDirectories);
@@ -73,4 +82,55 @@ it('a finished snapshot is there after a power loss, with its content and under 
   const folder = join(directory, 'snapshots');
   expect(durable.get(folder)).toEqual(readdirSync(folder));
   expect(synced.get(join(folder, '1-1.own'))).toBe(true);
+});
+
+it('the format mark is durable before any other name, and the first watermark is synced', async () => {
+  const directory = newDirectory();
+  await using _store = await openStore(directory);
+  expect(firstDurable.get(directory)).toEqual(['FORMAT']);
+  expect(synced.get(join(directory, 'FORMAT'))).toBe(true);
+  expect(synced.get(join(directory, 'meta', 'watermark'))).toBe(true);
+});
+
+it('a removed snapshot does not return after a power loss', async () => {
+  const directory = newDirectory();
+  await (await openStore(directory))[Symbol.asyncDispose]();
+  writeFileSync(join(directory, 'snapshots', '1-1.own'), 'unfinished');
+  await using _store = await openStore(directory);
+  expect(durable.get(join(directory, 'snapshots'))).toEqual([]);
+});
+
+it('the corruption marker survives a power loss', async () => {
+  const directory = newDirectory();
+  await using store = await openStore(directory);
+  await store.condemn?.('entries are missing', { signal });
+  expect(synced.get(join(directory, 'meta', 'condemned'))).toBe(true);
+  expect(durable.get(join(directory, 'meta'))).toContain('condemned');
+});
+
+it('quarantined files are only in their new folder after a power loss', async () => {
+  const directory = newDirectory();
+  await (await openStore(directory))[Symbol.asyncDispose]();
+  const names = readdirSync(directory);
+  const folder = await setAsideDataDirectory(directory);
+  expect(durable.get(folder)).toEqual(names);
+  expect(durable.get(directory)).toEqual(['corrupt-1']);
+});
+
+it('a backup survives a power loss, with its content and under its name', async () => {
+  const directory = newDirectory();
+  synced.clear();
+  await writeBackupFile(join(directory, 'nightly'), Readable.from([Buffer.from('backup')]));
+  expect([...synced]).toContainEqual([expect.stringMatching(/nightly.*\.part$/), true]);
+  expect(durable.get(directory)).toEqual(['nightly']);
+});
+
+it('outside Linux, where no flag syncs a write, a small file is synced after it', async () => {
+  using _platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+  vi.resetModules();
+  const { openSynced, overwriteSynced } = await import('../src/synced-file.ts');
+  const path = join(newDirectory(), 'slot');
+  await using handle = await openSynced(path);
+  await overwriteSynced(handle, Buffer.from('vote'));
+  expect(synced.get(path)).toBe(true);
 });
