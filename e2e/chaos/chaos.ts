@@ -1,7 +1,7 @@
 /**
  * Rounds of fault injection and recovery under load. After each round every replica runs and is ready, and the leader
- * has written; after the last the objects match their specs. The oracles check throughout: no overlap, no lost write,
- * one cluster.
+ * has written; after the last the objects match their specs, and a bare majority must continue. The oracles check
+ * throughout: no overlap, no lost write, one cluster.
  */
 import { randomInt } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
@@ -93,6 +93,8 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
       changes = load.changes;
     }
     await within(recoveryLimitMs, converged(stage.api), 'the objects do not become what was asked for');
+    say(' end  replace a disk, kill all, and start only the followers');
+    await endWithMajority(stage, recoveryLimitMs);
   } catch (error) {
     const states = members(stage).map(({ ordinal, tail }) => `replica ${ordinal}:\n${tail}`);
     failure = `${(error as Error).message}`;
@@ -108,6 +110,21 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const ok = failure === undefined && overlaps === 0 && lostWrites === 0 && clusters === 1;
   const found = { ok, rounds, overlaps, flagged, lostWrites, clusters, writes: oracle.count, changes, harm: done };
   return { ...found, slowestRecoveryMs: Math.round(slowestRecoveryMs), ...(failure === undefined ? {} : { failure }) };
+}
+
+/** Invariant `any-majority`. Nothing writes after the membership change, because a write would carry the commit index to the disks. */
+async function endWithMajority(stage: Stage, limitMs: number): Promise<void> {
+  await nemeses['wipe follower']?.(stage);
+  stage.start(...wanted.filter((ordinal) => !stage.replica(ordinal).running));
+  await within(limitMs, stage.awaitVoters(wanted.length), 'the new disk does not vote');
+  const leader = await within(limitMs, stage.awaitLeader(), 'no replica leads');
+  await stage.kill(...wanted);
+  stage.start(...wanted.filter((ordinal) => ordinal !== leader.ordinal));
+  await within(limitMs, stage.awaitLeader(), 'two of three replicas elect no leader');
+  const load = startLoad(stage.api, { objects, everyMs: 20 });
+  const written = stage.server.nextWrite(() => true);
+  await within(limitMs, written, 'two of three replicas write nothing').finally(() => load.stop());
+  await within(limitMs, converged(stage.api), 'two of three replicas do not reconcile all objects');
 }
 
 /** Each kind of fault once, then at random. */

@@ -152,15 +152,24 @@ export class Install implements AsyncDisposable {
 
   /** Kills the pod's process, and waits until the kubelet has restarted it. */
   async crash(name: string): Promise<void> {
-    const container = async () =>
-      (await this.pods()).find(({ metadata }) => metadata.name === name)?.status.containerStatuses?.[0];
-    const { containerID = '', restartCount = 0 } = (await container()) ?? {};
-    const { node } = this.cluster.options;
-    if (node !== undefined)
-      await node.asRoot('ctr', '-n', 'k8s.io', 'tasks', 'kill', '-s', 'KILL', containerID.replace(/.*\//, ''));
+    const container = () => this.#container(name);
+    const { restartCount = 0 } = (await container()) ?? {};
+    if (this.cluster.options.node !== undefined) await this.signal(name, 'KILL');
     // Only the node can send SIGKILL to PID 1. On SIGUSR2 the operator exits without any cleanup, which also ends this command.
     else await this.kubectl('exec', name, '--', 'node', '-e', 'process.kill(1, "SIGUSR2")').catch(() => {});
     await this.until(`${name} has restarted`, async () => ((await container())?.restartCount ?? 0) > restartCount);
+  }
+
+  /** Sends a signal to the pod's process, from its node. */
+  async signal(name: string, signal: 'KILL' | 'STOP'): Promise<void> {
+    const { node } = this.cluster.options;
+    if (node === undefined) throw new Error('only a scenario on our own node can send a signal');
+    const { containerID = '' } = (await this.#container(name)) ?? {};
+    await node.asRoot('ctr', '-n', 'k8s.io', 'tasks', 'kill', '-s', signal, containerID.replace(/.*\//, ''));
+  }
+
+  async #container(name: string) {
+    return (await this.pods()).find(({ metadata }) => metadata.name === name)?.status.containerStatuses?.[0];
   }
 
   until<T>(what: string, check: () => T | Promise<T>): ReturnType<typeof until<T>> {

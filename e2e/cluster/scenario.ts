@@ -14,6 +14,8 @@ export interface Scenario {
   readonly needsRegistry?: boolean;
   /** It adds StorageClasses or copies volumes on the own nodes. */
   readonly needsOwnVolumes?: boolean;
+  /** It sends signals to containers from their node. */
+  readonly needsSignals?: boolean;
   /** It opens the `Workers`, which one scenario at a time may do. All other scenarios share one node. */
   readonly needsAllNodes?: boolean;
   /** Both namespaces of `install` exist. Everything is removed afterwards. */
@@ -39,8 +41,8 @@ export async function selectScenarios(words: readonly string[], hasOwnNodes: boo
   const all = modules
     .flatMap(({ scenarios }) => scenarios)
     .filter(
-      ({ needsAllNodes, needsRegistry, needsOwnVolumes }) =>
-        hasOwnNodes || !(needsAllNodes || needsRegistry || needsOwnVolumes),
+      ({ needsAllNodes, needsRegistry, needsOwnVolumes, needsSignals }) =>
+        hasOwnNodes || !(needsAllNodes || needsRegistry || needsOwnVolumes || needsSignals),
     );
   const unknown = words.find((word) => !all.some(({ name }) => name.includes(word)));
   if (unknown !== undefined) throw new Error(`no scenario has "${unknown}" in its name; --list prints the names`);
