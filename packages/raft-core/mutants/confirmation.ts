@@ -86,4 +86,12 @@ export const confirmationMutants: readonly Mutant[] = [
     replace: 'Promise.resolve()',
     test: [removed, 'repeated leave'],
   },
+  {
+    name: 'a repeated addVoter does not wait',
+    rule: 'any-majority',
+    within: 'addVoter',
+    find: 'await loop.untilKnown(index, signal);',
+    replace: '',
+    test: [removed, 'repeated addVoter'],
+  },
 ];

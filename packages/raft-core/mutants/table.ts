@@ -1,4 +1,5 @@
 /** All mutants, by subject. */
+import { admissionMutants } from './admission.ts';
 import { confirmationMutants } from './confirmation.ts';
 import { driverMutants } from './driver.ts';
 import { electionMutants } from './elections.ts';
@@ -15,6 +16,7 @@ export const mutants: readonly Mutant[] = [
   ...electionMutants,
   ...replicationMutants,
   ...membershipMutants,
+  ...admissionMutants,
   ...confirmationMutants,
   ...stallMutants,
   ...driverMutants,

@@ -227,7 +227,12 @@ const peer: Hello = { ...own, id: 2, uuid: 'b', bootId: 'y' };
 
 describe('hello', () => {
   it.each<[string, Partial<Hello>, Hello | undefined, RegExp]>([
-    ['wrong cluster', { clusterId: 'other' }, undefined, /cluster other, not c: .*compare their data.*back up.*empty data directories/],
+    [
+      'wrong cluster',
+      { clusterId: 'other' },
+      undefined,
+      /cluster other, not c: .*compare their data.*back up.*empty data directories/,
+    ],
     ['other generation', { generation: 2 }, undefined, /generation 2, not 1/],
     ['our own id', { id: 1 }, undefined, /^has the id of the node that it talks to: give each node an id of its own/],
     ['no common protocol', { protocolMin: 2, protocolMax: 3 }, undefined, /protocol 2-3, not 1-1: upgrade by one/],

@@ -4,10 +4,14 @@ import type { RaftCore } from '../core/raft-core.ts';
 import type { PeerIdentity } from '../hello.ts';
 import type { NodeId } from '../ids.ts';
 
+/** A longer gap between two ticks is a pause. */
+const maxTickGapMs = 100;
+
 export class PeerSilence {
   readonly #core: RaftCore;
   readonly #heardAtMs = new Map<NodeId, number>();
   #runMs = 0;
+  #lastTickMs: number | undefined;
   #notLeaderAtMs = 0;
 
   constructor(core: RaftCore) {
@@ -19,8 +23,9 @@ export class PeerSilence {
     return this.#runMs;
   }
 
-  tick(tickMs: number): void {
-    this.#runMs += tickMs;
+  tick(nowMs: number): void {
+    this.#runMs += Math.min(nowMs - (this.#lastTickMs ?? nowMs), maxTickGapMs);
+    this.#lastTickMs = nowMs;
     if (this.#core.role !== 'leader') this.#notLeaderAtMs = this.#runMs;
   }
 

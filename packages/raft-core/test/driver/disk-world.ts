@@ -2,13 +2,16 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
+import { sleep } from '../../src/driver/persist-effects.ts';
 import {
   createBackup,
   type EnterOptions,
   type EnterOutcome,
   invariant,
+  type JoinAnswer,
   type MemoryLogStore,
   openMemoryLogStore,
+  type ProblemKind,
   type RaftDriver,
   type RaftDriverOptions,
   restoreBackup,
@@ -22,6 +25,7 @@ export interface RunningNode {
   readonly transport: Transport;
   readonly machine: MemoryStateMachine;
   readonly waits: string[];
+  readonly problems: { readonly kind: ProblemKind; readonly message: string }[];
   /** The result of `enter`, once it has one. */
   outcome?: EnterOutcome | Error;
 }
@@ -85,8 +89,10 @@ export class DiskWorld implements AsyncDisposable {
     const machine = new MemoryStateMachine();
     const ports = { store: this.disk(id), transport, stateMachine: machine, clock: this.clock };
     const settings = { seed: 3, bootId: this.#newName(), checkState: true, ...this.#options, ...options };
-    const driver = await startRaftDriver({ id, ...ports, ...settings });
-    this.running.set(id, { driver, transport, machine, waits: [] });
+    const problems: RunningNode['problems'] = [];
+    const onProblem = (message: string, kind: ProblemKind): void => void problems.push({ kind, message });
+    const driver = await startRaftDriver({ id, onProblem, ...ports, ...settings });
+    this.running.set(id, { driver, transport, machine, waits: [], problems });
     return driver;
   }
 
@@ -111,6 +117,43 @@ export class DiskWorld implements AsyncDisposable {
   async wipe(...ids: readonly number[]): Promise<void> {
     await this.stop(...ids);
     for (const id of ids) this.#replaceDisk(id);
+  }
+
+  /** Stops the node and gives it another disk, by default an empty one. Returns the disk that it had. */
+  async swapDisk(
+    id: number,
+    disk: MemoryLogStore = openMemoryLogStore({ uuid: this.#newName() }),
+  ): Promise<MemoryLogStore> {
+    await this.stop(id);
+    const before = this.disk(id);
+    this.#disks.set(id, disk);
+    return before;
+  }
+
+  /** Each append takes that long, until the node stops. */
+  slowDisk(id: number, syncMs: number): void {
+    const disk = this.disk(id);
+    const append = disk.append.bind(disk);
+    disk.append = async (batch, wait) => {
+      await sleep(syncMs, { clock: this.clock, ...wait });
+      await append(batch, wait);
+    };
+  }
+
+  /** A further machine with an empty disk asks the leader to join under `id`. */
+  async joinAsDuplicate(id: number): Promise<JoinAnswer | undefined> {
+    const { leaderId } = this.leader.status();
+    return await this.network.route(leaderId, leaderId)?.join({ clusterId: '', member: { id, uuid: this.#newName() } });
+  }
+
+  /** Runs with 2,000 entries a second. They are retries of one command, so the state machines stay small. */
+  async runUnderLoad(ticks: number): Promise<void> {
+    const session = { clientId: 'load', sequence: 1 };
+    for (let tick = 0; tick < ticks; tick++) {
+      const { leader } = this;
+      for (let count = 0; count < 20; count++) leader.propose(Buffer.from('load'), { session }).catch(() => {});
+      await this.run(1);
+    }
   }
 
   async backupOfDisk(id: number): Promise<Buffer> {

@@ -15,12 +15,15 @@ const weights = {
   recoverFromSurvivor: 1,
   recoverFromBackup: 1,
   repair: 2,
+  promoteUnderLoad: 1,
+  returnReplacedDisk: 1,
+  joinAsDuplicate: 1,
 } as const;
 
 export interface DiskStep {
   readonly action: keyof typeof weights;
   readonly id: number;
-  /** Selects a peer, a backup, or the moment of a crash. */
+  /** Selects a peer, a backup, the moment of a crash, or the speed of a disk. */
   readonly choice: number;
   /** The ticks that pass after the action. */
   readonly ticks: number;

@@ -4,8 +4,11 @@
  * - No leader lacks a write that its cluster acknowledged, or that the backup of its restore had.
  * - No node fails, and no second cluster bootstraps while a disk of the first is left.
  * - The documented procedures end with all nodes as voters, and need a restore only after a majority of the disks was lost.
+ * - A learner is promoted under steady load, a replaced disk that returns is reported, and a duplicate id evicts no voter.
  */
-import { invariant, isRaftError, isVoter, type RaftDriver } from '../../src/index.ts';
+import { withForeignMembers } from '../../src/backup/restore-marks.ts';
+import { invariant, isRaftError, isVoter, type RaftDriver, type RaftStatus } from '../../src/index.ts';
+import { quorum } from '../../src/testing/simulation/safety-oracle.ts';
 import { DiskWorld } from '../driver/disk-world.ts';
 import type { DiskHistory, DiskStep } from './disk-history.ts';
 
@@ -22,12 +25,31 @@ interface Backup {
   readonly writes: readonly Write[];
 }
 
-export type DiskCounts = Record<'writes' | 'wipes' | 'backups' | 'recoveries' | 'rejectedRestores', number>;
+export type DiskCounts = Record<
+  | 'writes'
+  | 'wipes'
+  | 'backups'
+  | 'recoveries'
+  | 'rejectedRestores'
+  | 'loadedPromotions'
+  | 'returnedDisks'
+  | 'duplicates',
+  number
+>;
 
 const wait = { signal: new AbortController().signal };
 
 export function emptyDiskCounts(): DiskCounts {
-  return { writes: 0, wipes: 0, backups: 0, recoveries: 0, rejectedRestores: 0 };
+  return {
+    writes: 0,
+    wipes: 0,
+    backups: 0,
+    recoveries: 0,
+    rejectedRestores: 0,
+    loadedPromotions: 0,
+    returnedDisks: 0,
+    duplicates: 0,
+  };
 }
 
 /** Adds what happened to `counts`. @throws `InvariantViolation`. */
@@ -50,8 +72,8 @@ class DiskSimulation {
   readonly #backups: Backup[] = [];
   /** The cluster that the administrator wants; undefined before its first leader. */
   #clusterId: string | undefined;
-  /** Since all nodes were last seen as voters. */
-  #lostDisks = Number.POSITIVE_INFINITY;
+  /** The status of its leader when no membership change was last in progress; undefined before that. */
+  #settled: RaftStatus | undefined;
   #valueCount = 0;
 
   constructor(world: DiskWorld, counts: DiskCounts) {
@@ -90,7 +112,6 @@ class DiskSimulation {
   async wipe({ id }: DiskStep): Promise<void> {
     if (await this.#isLastSurvivor(id)) return;
     await this.#world.wipe(id);
-    this.#lostDisks += 1;
     this.#counts.wipes += 1;
   }
 
@@ -118,7 +139,6 @@ class DiskSimulation {
     const backup = this.#backups[choice % this.#backups.length];
     if (backup === undefined || (await this.#isLastSurvivor(id))) return;
     await this.#restore(id, backup);
-    this.#lostDisks += 1;
     await this.#world.start(id);
   }
 
@@ -138,19 +158,66 @@ class DiskSimulation {
     await this.#recover(id, { bytes: await this.#world.backupOfDisk(survivor), writes });
   }
 
+  /** Replaces a disk by a slow one, whose node always lags by over 64 entries. */
+  async promoteUnderLoad({ id, choice }: DiskStep): Promise<void> {
+    const world = this.#world;
+    await this.repair();
+    await world.wipe(id);
+    world.slowDisk(id, 50 + 3 * choice);
+    await world.start(id);
+    await this.#until('a new disk joins', () => world.node(id).outcome === 'joined');
+    await world.runUnderLoad(20);
+    this.promote();
+    const { uuid } = world.node(id).driver.identity;
+    for (let tick = 0; !isVoter(world.leader.status().configuration, id, uuid); tick++) {
+      invariant(tick < 500, 'a learner that keeps up is promoted under load', { id });
+      await world.runUnderLoad(1);
+    }
+    await world.stop(id);
+    this.#counts.loadedPromotions += 1;
+  }
+
+  /** A node starts once before its disk is mounted, and later on that disk again, under the same leader or a new one. */
+  async returnReplacedDisk({ id, choice }: DiskStep): Promise<void> {
+    const world = this.#world;
+    await this.repair();
+    const replaced = await world.swapDisk(id);
+    await this.repair();
+    const newer = await world.swapDisk(id, replaced);
+    if (choice % 2 === 0) await world.stop(...world.ids);
+    await this.startAll();
+    for (let tick = 0; world.node(id).problems.length === 0; tick++) {
+      invariant(tick < 800, 'a replaced disk that returns is reported', { id });
+      await world.run(1); // without the checks, because this node may fail
+    }
+    await world.swapDisk(id, newer);
+    this.#counts.returnedDisks += 1;
+  }
+
+  /** The request may reach a leader that has just been elected. */
+  async joinAsDuplicate({ id, choice }: DiskStep): Promise<void> {
+    const world = this.#world;
+    await this.repair();
+    await this.run(choice);
+    if (choice % 2 === 0) await world.stop(...world.ids);
+    await this.startAll();
+    await this.#until('a node leads', () => world.leaders.length > 0);
+    const response = await world.finish(world.joinAsDuplicate(id));
+    invariant(response?.type === 'refused', 'a duplicate id evicts no voter', { id });
+    this.#counts.duplicates += 1;
+  }
+
   /** Follows the manual until all nodes are voters. */
   async repair(): Promise<void> {
-    const world = this.#world;
     this.heal();
     await this.#wipeOtherClusters();
     await this.#promoteAll();
     if (!this.#isHealthy) {
-      invariant(this.#lostDisks > world.ids.length / 2, 'a lost minority needs no restore');
+      invariant(this.#mayNeedRestore, 'a lost minority needs no restore');
       await this.recoverFromSurvivor({ id: 1 });
       await this.#promoteAll();
     }
     invariant(this.#isHealthy, 'a recovery ends with all voters');
-    this.#lostDisks = 0;
   }
 
   /** The leaders that `run` has checked at least once. */
@@ -170,10 +237,31 @@ class DiskSimulation {
     );
   }
 
+  /** By the README: the first start was interrupted, or the voters have lost a majority of their disks; during a change, the old or the new ones. */
+  get #mayNeedRestore(): boolean {
+    const settled = this.#settled;
+    if (settled === undefined) return true;
+    const statuses = [...this.#world.running.values()].map(({ driver }) => driver.status());
+    const intact = new Set(statuses.map(({ uuid }) => uuid));
+    const later = statuses.filter(({ configurationIndex }) => configurationIndex > settled.configurationIndex);
+    return [settled, ...later].some(({ configuration }) => !quorum(configuration, ({ uuid }) => intact.has(uuid)));
+  }
+
+  #isWanted(clusterId: string): boolean {
+    return withForeignMembers(clusterId, []) === this.#clusterId;
+  }
+
   async #wipeOtherClusters(): Promise<void> {
     for (const id of this.#world.ids) {
       const { identity } = await this.#world.disk(id).load(wait);
-      if (identity.clusterId !== this.#clusterId) await this.#world.wipe(id);
+      if (!this.#isWanted(identity.clusterId)) await this.#world.wipe(id);
+    }
+  }
+
+  async #until(what: string, holds: () => boolean): Promise<void> {
+    for (let tick = 0; !holds(); tick++) {
+      invariant(tick < 600, what);
+      await this.run(1);
     }
   }
 
@@ -204,7 +292,7 @@ class DiskSimulation {
   async #recover(id: number, backup: Backup): Promise<void> {
     await this.#world.wipe(...this.#world.ids);
     this.#clusterId = await this.#restore(id, backup);
-    this.#lostDisks = Number.POSITIVE_INFINITY;
+    this.#settled = undefined;
     this.#counts.recoveries += 1;
     await this.#world.start(id, ...this.#world.ids.filter((other) => other !== id));
   }
@@ -226,7 +314,7 @@ class DiskSimulation {
     const found = [];
     for (const id of this.#world.ids) {
       const { identity, lastIndex, snapshot } = await this.#world.disk(id).load(wait);
-      if (identity.clusterId !== this.#clusterId || lastIndex === 0) continue;
+      if (!this.#isWanted(identity.clusterId) || lastIndex === 0) continue;
       const lastTerm = lastIndex === snapshot?.index ? snapshot.term : await this.#termAt(id, lastIndex);
       found.push({ id, lastTerm, lastIndex });
     }
@@ -270,13 +358,16 @@ class DiskSimulation {
   }
 
   #checkLeader(driver: RaftDriver): void {
-    const { id, term, leaseUntilMs } = driver.status();
+    const status = driver.status();
+    const { id, term, leaseUntilMs, applied, lastIndex } = status;
     const { clusterId } = driver.identity;
     if (this.#clusterId === undefined) {
       this.#clusterId = clusterId;
       this.#writes.set(clusterId, []);
     }
     if (leaseUntilMs === 0) return; // it has not applied its first entry yet
+    const isSettled = applied === lastIndex && applied >= (this.#settled?.applied ?? 0);
+    if (isSettled && clusterId === this.#clusterId) this.#settled = status;
     const values = new Set(this.#world.valuesOf(id));
     const lost = this.#writesOf(clusterId).find(({ value, sinceTerm }) => sinceTerm <= term && !values.has(value));
     invariant(lost === undefined, 'no leader lacks an acknowledged write', { id, ...lost });
