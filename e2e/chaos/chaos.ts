@@ -123,7 +123,11 @@ async function endWithMajority(stage: Stage, limitMs: number): Promise<void> {
   await within(limitMs, stage.awaitLeader(), 'two of three replicas elect no leader');
   const load = startLoad(stage.api, { objects, everyMs: 20 });
   const written = stage.server.nextWrite(() => true);
-  await within(limitMs, written, 'two of three replicas write nothing').finally(() => load.stop());
+  try {
+    await within(limitMs, written, 'two of three replicas write nothing');
+  } finally {
+    await load.stop();
+  }
   await within(limitMs, converged(stage.api), 'two of three replicas do not reconcile all objects');
 }
 

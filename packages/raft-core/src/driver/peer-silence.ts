@@ -4,8 +4,8 @@ import type { RaftCore } from '../core/raft-core.ts';
 import type { PeerIdentity } from '../hello.ts';
 import type { NodeId } from '../ids.ts';
 
-/** A longer gap between two ticks is a pause. */
-const maxTickGapMs = 100;
+/** A tick that is later than this follows a pause. */
+const maxLateMs = 100;
 
 export class PeerSilence {
   readonly #core: RaftCore;
@@ -23,8 +23,8 @@ export class PeerSilence {
     return this.#runMs;
   }
 
-  tick(nowMs: number): void {
-    this.#runMs += Math.min(nowMs - (this.#lastTickMs ?? nowMs), maxTickGapMs);
+  tick(nowMs: number, tickMs: number): void {
+    this.#runMs += Math.min(nowMs - (this.#lastTickMs ?? nowMs), tickMs + maxLateMs);
     this.#lastTickMs = nowMs;
     if (this.#core.role !== 'leader') this.#notLeaderAtMs = this.#runMs;
   }

@@ -25,7 +25,7 @@ describe('a missing leader', () => {
   });
 
   it('is not reported for a pause of the process, a rolling restart or a shutdown', async () => {
-    const onProblem = vi.fn();
+    const onProblem = vi.fn<(message: string) => void>();
     const world = new DiskWorld([1, 2, 3], { onProblem });
     await world.start(1, 2, 3);
     await world.run(31 * ticksPerSecond);

@@ -31,7 +31,7 @@ describe('addVoter', () => {
 
   it('waits for a learner that lags by seconds, and says so', async () => {
     await using world = await withLearner();
-    const onWaiting = vi.fn();
+    const onWaiting = vi.fn<(message: string) => void>();
     world.slowDisk(2, 1_200);
     await world.runUnderLoad(20);
     world.leader.addVoter(2, { onWaiting }).catch(() => {});

@@ -57,26 +57,27 @@ describe('a removed member', () => {
     await done;
   });
 
-  it.for(['leave', 'addVoter of a follower', 'addVoter of the leader'] as const)(
-    'lets a repeated %s wait for the confirmation',
-    async (call) => {
-      const { leader, id, others } = await four();
-      void leader.driver.changeConfiguration(removal(others[2]));
-      await stallConfirmation(leader);
-      const calls = {
-        leave: () => world.nodes.get(others[2])!.driver.leave(id),
-        'addVoter of a follower': () => leader.driver.addVoter(others[0]),
-        'addVoter of the leader': () => leader.driver.addVoter(id),
-      };
-      const results: unknown[] = [];
-      void calls[call]().then((result) => results.push(result));
-      await world.run(10);
-      expect(results).toEqual([]);
-      releaseDisks();
-      await world.run(6);
-      expect(results).toEqual([call === 'leave' ? { type: 'left' } : undefined]);
-    },
-  );
+  it.for([
+    ['leave', { type: 'left' }],
+    ['addVoter of a follower', undefined],
+    ['addVoter of the leader', undefined],
+  ] as const)('lets a repeated %s wait for the confirmation', async ([call, expected]) => {
+    const { leader, id, others } = await four();
+    void leader.driver.changeConfiguration(removal(others[2]));
+    await stallConfirmation(leader);
+    const calls = {
+      leave: () => world.nodes.get(others[2])!.driver.leave(id),
+      'addVoter of a follower': () => leader.driver.addVoter(others[0]),
+      'addVoter of the leader': () => leader.driver.addVoter(id),
+    };
+    const results: unknown[] = [];
+    void calls[call]().then((result) => results.push(result));
+    await world.run(10);
+    expect(results).toEqual([]);
+    releaseDisks();
+    await world.run(6);
+    expect(results).toEqual([expected]);
+  });
 
   it('may be stopped together with the leader as soon as its removal resolves: the other two continue', async () => {
     const { leader, others } = await four();

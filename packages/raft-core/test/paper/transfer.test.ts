@@ -104,7 +104,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     script.run(4);
     script.change(1, { transition: 'auto', steps: [{ type: 'addVoter', member: { id: 4, uuid: scriptedUuid(4) } }] });
     script.transfer(1, 2); // postpones the confirmation, which would carry the commit index
-    script.settle(({ type, to }) => type === 'heartbeat' && to === 4);
+    script.settle(({ type }) => type === 'heartbeat');
     expect(script.status(4).configuration.voters).toHaveLength(3); // holds the entry, does not know it committed
     script.transfer(1, 4);
     stop(script);
