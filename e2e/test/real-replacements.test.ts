@@ -55,6 +55,10 @@ const storageClass = changesOf('storage.k8s.io/v1', 'StorageClass');
 const priorityClass = changesOf('scheduling.k8s.io/v1', 'PriorityClass');
 const crd = changesOf('apiextensions.k8s.io/v1', 'CustomResourceDefinition');
 
+const claims = (size: string, whenDeleted: string) => ({
+  persistentVolumeClaimRetentionPolicy: { whenDeleted },
+  volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: { ...storage, ...requests(size) } }],
+});
 const headless = { clusterIP: 'None' };
 const nodePort = (port: number) => ({ type: 'NodePort', ports: [{ port: 80, nodePort: port }] });
 const healthCheck = (port: number) => ({
@@ -169,6 +173,12 @@ it.each([
   service('a taken nodePort', 'already allocated', nodePort(30_074), { ...taken, clusterIP: undefined }),
   service('clusterIP', 'failed to allocate IP', {}, { clusterIP: '10.200.0.1' }),
   service('a first healthCheckNodePort', 'HealthCheck NodePort', {}, healthCheck(8082)),
+  statefulSet(
+    'retained claims',
+    'the claims that the manifest retains',
+    claims('1Gi', 'Delete'),
+    claims('2Gi', 'Retain'),
+  ),
   service('ipFamilies', 'not configured on this cluster', {}, { ipFamilies: ['IPv6'] }),
   crd('version', 'status.storedVersions', crdOf('Note', 'v1'), crdOf('Note', 'v2')),
 ])('keeps the child for $change, after $says', async ({ says, before, after }) => {

@@ -141,7 +141,7 @@ export class Controller {
       advice,
       reader: new ObjectReader({ ...parts, client, advice, own: () => this.#sources.informers }),
       recorder: this.#recorder,
-      replacement: new ChildReplacement(ports),
+      replacement: new ChildReplacement({ ...ports, recorder: this.#recorder }),
       blockedReplacements: new BlockedReplacements({ clock, logger, recorder: this.#recorder }),
       sharedApplies: new BoundedMap<string>(10_000),
       statusless: new StatuslessKinds(ports),

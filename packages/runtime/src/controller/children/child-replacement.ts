@@ -19,9 +19,17 @@ import type { ResourceKind } from '../../object/resource-kind.ts';
 import { contentManagers } from '../../write/field-set.ts';
 import { replicasOf } from '../../write/kept-replicas.ts';
 import type { ObjectWriter, WriteOptions } from '../../write/object-writer.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
 import { RequeueError } from '../loop/author-errors.ts';
 import { isNamespaceTerminating } from '../loop/reconcile-outcome.ts';
 import { deleteIf } from './child-deletion.ts';
+import {
+  claimsDeleted,
+  claimsNotRetained,
+  deletesClaims,
+  deletesRetainedClaims,
+  withRetentionPolicy,
+} from './claim-retention.ts';
 import { accessTo, type Actor } from './object-access.ts';
 import { assertAcceptedAsNew } from './successor-check.ts';
 import type { OnImmutable } from '../context/context.ts';
@@ -58,6 +66,7 @@ export interface ChildReplacementPorts {
   readonly client: Pick<KubeClient, 'create' | 'get'>;
   readonly writer: Pick<ObjectWriter, 'delete'>;
   readonly clock: Clock;
+  readonly recorder: EventRecorder;
 }
 
 export interface RejectedUpdate {
@@ -123,13 +132,15 @@ export class ChildReplacement {
   /**
    * Deletes the child, so that a later reconcile recreates it.
    * @throws RequeueError once that has begun, or while it has to wait; the original error if a new child would not
-   * help; the rejection of the new child.
+   * help; the rejection of the new child; a 422 if the deletion would take claims that the manifest retains.
    */
   async replace(change: RejectedUpdate, write: WriteOptions): Promise<never> {
     const { kind, desired, present, actor, onImmutable, rejection } = change;
     const { owner } = actor;
     if (!isServerStatus(rejection, 422) || present === undefined || !isReplaceable(present, change)) throw rejection;
     await assertAcceptedAsNew(this.#ports.client, { kind, desired, present }, write);
+    const live = await withRetentionPolicy(this.#ports.client, kind, present, write.signal);
+    if (losesRetainedClaims(live, change)) throw claimsNotRetained(live, rejection);
     const key = keyOf(desired);
     const child = `${kind.kind} ${formatKey(key)}`;
     const backoffMs = this.#backoffMs(objectId(desired), owner.metadata.generation);
@@ -141,7 +152,8 @@ export class ChildReplacement {
     const propagationPolicy = onImmutable === 'orphan' ? 'Orphan' : 'Foreground';
     // A deletion whose response was lost has changed the generation too.
     const isWanted = (object: KubeObject): boolean =>
-      object.metadata.deletionTimestamp !== undefined || isReplaceable(object, change);
+      object.metadata.deletionTimestamp !== undefined ||
+      (isReplaceable(object, change) && !losesRetainedClaims(object, change));
     const outcome = await deleteIf(this.#ports, { kind, seen: present }, isWanted, { ...write, propagationPolicy });
     if (outcome === 'spared') {
       this.#last.delete(objectId(desired));
@@ -149,6 +161,8 @@ export class ChildReplacement {
       const message = `${child} has changed since its update was rejected; the next reconcile applies it again`;
       throw new RequeueError(message, { after: '1s', cause: rejection });
     }
+    if (onImmutable === 'replace' && deletesClaims(live))
+      await this.#ports.recorder.record(owner, claimsDeleted(live), write);
     throw new RequeueError(`${child} is being replaced, because an immutable field changed`, {
       after: pollInterval,
       cause: rejection,
@@ -200,6 +214,10 @@ function isReplaceable(object: KubeObject, { kind, present, actor, rejection }: 
   // The manifest may be valid only without the fields of other managers, which a replacement would discard.
   const isBuiltIn = kindOf(kind.apiVersion, kind.kind) !== undefined;
   return !isBuiltIn || contentManagers(object, actor.spec).length === 0;
+}
+
+function losesRetainedClaims(live: KubeObject, { desired, onImmutable }: RejectedUpdate): boolean {
+  return onImmutable === 'replace' && deletesRetainedClaims(live, desired);
 }
 
 /** A 500 may be permanent: the API server uses it for a `healthCheckNodePort` outside its range. */

@@ -1,0 +1,60 @@
+/** The replacement of a StatefulSet whose claims would be deleted with it. */
+import { Container, PersistentVolumeClaim, StatefulSet } from '@k8sop/builders';
+import { Event } from '@k8sop/builders/kinds';
+import { customResource, Operator, Type } from '@k8sop/operator';
+import { describe, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
+
+const spec = Type.Object({ step: Type.Integer() });
+const Database = customResource({ group: 'example.com', version: 'v1', kind: 'Database', spec });
+const stateless = new StatefulSet('db').serviceName('old').container(new Container('db', 'db:1'));
+const byDefault = stateless.volumeClaimTemplate(new PersistentVolumeClaim('data', '1Gi').accessMode('ReadWriteOnce'));
+const deleting = byDefault.retention({ whenDeleted: 'Delete' });
+const retaining = byDefault.retention({ whenDeleted: 'Retain' });
+const renamed = (set: StatefulSet<never>) => set.serviceName('new');
+
+describe.each([false, true])('with metadataOnly: %s', (metadataOnly) => {
+  /** Applies each manifest in turn. */
+  async function outcomeOf(steps: readonly StatefulSet<never>[], onImmutable: 'replace' | 'orphan' = 'replace') {
+    const operator = new Operator(Database)
+      .owns({ kind: StatefulSet, deletable: true, metadataOnly })
+      .reconcile(async (ctx) => {
+        await ctx.apply(steps[ctx.resource.spec.step] ?? stateless, { onImmutable });
+      });
+    await using t = await testOperator(operator, { rights: 'manifests' });
+    for (const step of steps.keys()) {
+      await t.apply(Database.manifest('db', { spec: { step } }));
+      await t.idle();
+    }
+    const events = (await t.list(Event)).filter(({ type }) => type === 'Warning');
+    const isDeleted = t.writes().some((write) => write.startsWith('delete'));
+    return { isDeleted, warnings: events.map(({ reason, message }) => `${reason}: ${message}`) };
+  }
+  const threeSteps = expect.stringMatching(/1\. Apply .*2\. Check .*3\. Apply /);
+
+  it.each([
+    ['whenDeleted: Retain', retaining],
+    ['no policy', byDefault],
+    ['no claim template', stateless],
+  ])('fails before the deletion if the manifest has %s', async (_, desired) => {
+    expect(await outcomeOf([deleting, renamed(desired)])).toEqual({ isDeleted: false, warnings: [threeSteps] });
+  });
+
+  it('replaces the StatefulSet after the steps of the error', async () => {
+    const steps = [deleting, renamed(retaining), retaining, renamed(retaining)];
+    expect(await outcomeOf(steps)).toEqual({ isDeleted: true, warnings: [threeSteps] });
+  });
+
+  it('records ClaimsDeleted if both have whenDeleted: Delete', async () => {
+    const warnings = [expect.stringMatching(/^ClaimsDeleted: .* data-db-\* with their data/)];
+    expect(await outcomeOf([deleting, renamed(deleting)])).toEqual({ isDeleted: true, warnings });
+  });
+
+  it.each([
+    ['the live object retains its claims', retaining, deleting, 'replace'],
+    ['the live object has no claims', stateless.retention({ whenDeleted: 'Delete' }), retaining, 'replace'],
+    ['the claims are orphaned', deleting, retaining, 'orphan'],
+  ] as const)('replaces without a warning if %s', async (_, live, desired, onImmutable) => {
+    expect(await outcomeOf([live, renamed(desired)], onImmutable)).toEqual({ isDeleted: true, warnings: [] });
+  });
+});
