@@ -113,6 +113,13 @@ const workloads = [
   patch('Service: strategic merge', `${core}/services/web`, 'strategic-merge', {
     spec: { ports: [{ name: 'b', port: 81 }] },
   }),
+  create(
+    'Service: healthCheckNodePort outside the range',
+    `${core}/services`,
+    named('balanced', {
+      spec: { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 80, ports: [{ port: 80 }] },
+    }),
+  ),
   dryRun('Secret: stringData', `${core}/secrets`, named('s', { stringData: { a: 'b' } })),
   ...['Europe/Berlin', 'europe/berlin', 'Asia/kolkata', 'PST', 'UTC'].map((timeZone) => cronJob({ timeZone })),
   ...['5/15 * ? jan-mar MON', '61 * * * *', '* * * *', '*/0 * * * *', '5-1 * * * *', '@never'].map((schedule) =>

@@ -360,6 +360,17 @@ describe('writes', () => {
     expect(created.status).toBe(201);
   });
 
+  it.each([
+    [29_999, '', 500],
+    [32_768, '', 500],
+    [80, '?dryRun=All', 201],
+    [32_767, '', 201],
+  ])('responds to the healthCheckNodePort %i%s with %i', async (healthCheckNodePort, query, status) => {
+    const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort, ports: [{ port: 80 }] };
+    const service = { metadata: { name: 'health' }, spec };
+    expect(await client.create(`/api/v1/namespaces/rules/services${query}`, service)).toMatchObject({ status });
+  });
+
   it('clears the fields of a Service that its new type does not use', async () => {
     const services = '/api/v1/namespaces/rules/services';
     const spec = { type: 'LoadBalancer', loadBalancerClass: 'example.com/lb', ports: [{ port: 80 }] };

@@ -4,6 +4,7 @@ import type { Collection } from '../../store/collection.ts';
 import type { JsonObject, KubeObject } from '../../store/kube-object.ts';
 import type { RandomSource } from '../../store/random-source.ts';
 import { objectAt, objectsAt, textAt } from '../../store/read-member.ts';
+import { internalFailure } from '../reply/status-error.ts';
 
 const firstNodePort = 30_000;
 const lastNodePort = 32_767;
@@ -107,7 +108,11 @@ export function withNodePorts(
 
 /** Allocates the `healthCheckNodePort`, which only load balancers with `externalTrafficPolicy: Local` use. */
 export function withHealthPort(spec: JsonObject, before: JsonObject, allocation: ServiceAllocation): JsonObject {
-  if ((spec['healthCheckNodePort'] ?? 0) !== 0) return spec;
+  const requested = Number(spec['healthCheckNodePort'] ?? 0);
+  if (requested !== 0) {
+    if (!before['healthCheckNodePort']) assertHealthPortInRange(requested, allocation); // validation rejects a change
+    return spec;
+  }
   const taken = new Set(objectsAt(spec, 'ports').map(numberOf));
   allocation.services.forEach(undefined, ({ object }) => {
     const other = objectAt(object, 'spec');
@@ -117,8 +122,18 @@ export function withHealthPort(spec: JsonObject, before: JsonObject, allocation:
   return { ...spec, healthCheckNodePort: before['healthCheckNodePort'] ?? freePort(taken, allocation.random) };
 }
 
-function nodePortProblem(port: number, taken: ReadonlySet<number>, { dryRun }: ServiceAllocation): string | undefined {
-  if (taken.has(port)) return 'provided port is already allocated';
+/** @throws StatusError 500, as Kubernetes does. */
+function assertHealthPortInRange(port: number, allocation: ServiceAllocation): void {
+  const problem = rangeProblem(port, allocation);
+  if (problem !== undefined)
+    throw internalFailure(`failed to allocate requested HealthCheck NodePort ${port}: ${problem}`);
+}
+
+function nodePortProblem(port: number, taken: ReadonlySet<number>, allocation: ServiceAllocation): string | undefined {
+  return taken.has(port) ? 'provided port is already allocated' : rangeProblem(port, allocation);
+}
+
+function rangeProblem(port: number, { dryRun }: ServiceAllocation): string | undefined {
   if (dryRun || (port >= firstNodePort && port <= lastNodePort)) return undefined;
   return `provided port is not in the valid range. The range of valid ports is ${firstNodePort}-${lastNodePort}`;
 }
