@@ -67,6 +67,32 @@ describe.each(['embedded', 'real'] as const)('on the %s API server', (server) =>
     await expect(write()).rejects.toThrow(`write "${field}", or convert the model with parse(dumpYaml(model))`);
   });
 
+  const open = { type: 'object', x_kubernetes_preserve_unknown_fields: true };
+  const list = (items: object) => ({ type: 'array', items });
+
+  it.each([
+    ['items.x_kubernetes_preserve_unknown_fields', list(open)],
+    ['additionalProperties.x_kubernetes_preserve_unknown_fields', { type: 'object', additionalProperties: open }],
+    ['items.properties.properties._default', list({ properties: { properties: { _default: {} } } })],
+    ['items.anyOf.0.not._enum', list({ type: 'string', anyOf: [{ not: { _enum: ['a'] } }] })],
+  ])("each write of a CRD's %s fails, and names the key", async (path, to) => {
+    const message = `properties.to.${path}; @kubernetes/client-node spells`;
+    const mails = { name: 'mails.renamed.example.com' };
+    const operation = {
+      op: 'add',
+      path: '/spec/versions/0/schema/openAPIV3Schema/properties/to',
+      value: to as never,
+    } as const;
+    await expect(createCrd({ to })).rejects.toThrow(message);
+    await expect(client.apply(CustomResourceDefinition, crd({ to }), dryRun)).rejects.toThrow(message);
+    await expect(client.jsonPatch(CustomResourceDefinition, mails, [operation], dryRun)).rejects.toThrow(message);
+  });
+
+  it('a property and a default below items may have the key _default', async () => {
+    const to = list({ type: 'object', properties: { _default: { type: 'string' } }, default: { _default: 'a' } });
+    expect(await createCrd({ to })).toMatchObject({ created: true });
+  });
+
   it('a CRD may have a property _from', async () => {
     expect(await createCrd({ _from: { type: 'string' } })).toMatchObject({ created: true });
   });

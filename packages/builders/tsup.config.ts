@@ -54,7 +54,7 @@ const shorter: Plugin = {
 const shared: Options = {
   ...moduleOptions,
   esbuildOptions(options) {
-    options.sourcesContent = false; // maps keep names and lines; the budget of the package is 1.5 MB
+    options.sourcesContent = false; // maps keep names and lines; the budget of the package is 1.55 MB
     options.minifyWhitespace = true;
     options.minifySyntax = true;
   },

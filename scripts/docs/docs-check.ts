@@ -2,7 +2,8 @@
  * Checks the documentation against the code. For each Markdown file of the repository:
  *
  * - a block after `<!-- file: PATH -->` equals that file, byte for byte;
- * - a `ts` block type-checks as a module of the package it stands in (the root's blocks: apps/webapp-operator);
+ * - a `ts` block type-checks as a module of the package it stands in (the root's blocks: apps/webapp-operator), and passes
+ *   `k8sop-manifests check`;
  * - a `ts run` block also runs, and each `// => value` equals what its statement gave;
  * - a `ts nocheck REASON` block states why it is not checked;
  * - relative links and their anchors resolve.
@@ -107,7 +108,13 @@ function typecheck(): void {
       files: snippets.map(({ path }) => join(root, path)),
     }),
   );
-  const run = spawnSync('tsc', ['-p', config, '--pretty', 'false'], { cwd: root, encoding: 'utf8' });
+  collectProblems('tsc', ['-p', config, '--pretty', 'false']);
+  collectProblems(process.execPath, ['packages/builders/src/bin/k8sop-manifests.ts', 'check', config]);
+}
+
+/** Each line that the command prints is a problem. */
+function collectProblems(command: string, args: readonly string[]): void {
+  const run = spawnSync(command, args, { cwd: root, encoding: 'utf8' });
   for (const line of `${run.stdout}${run.stderr}`.split('\n').filter((text) => text !== '')) {
     const snippet = snippets.find(({ path }) => line.includes(path));
     problems.push(snippet ? `${snippet.at}: ${line}` : line);

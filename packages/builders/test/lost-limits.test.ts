@@ -5,7 +5,10 @@ import {
   ClusterRole,
   Container,
   Deployment,
+  Ingress,
+  IngressRule,
   Labels,
+  manifests,
   type SelectorLike,
   MutatingWebhookConfiguration,
   NetworkPolicy,
@@ -251,4 +254,51 @@ it('warns once for each message, whatever the names of objects and labels, and n
   expect(warnings).toEqual([
     'NetworkPolicy "a": .podSelector() got an undefined label, so the selector matches every value of it (a). To select no pod, omit the policy; to match all, omit the label, or pass {}',
   ]);
+});
+
+const warned = (text: string) => ({ warning: expect.stringContaining(text), error: '' });
+const warnedIf = (isLost: boolean, text: string) => (isLost ? warned(text) : silent);
+
+it.each([
+  ['secrets', '', warned('grants create')],
+  ['*', '', warned('grants create')],
+  ['pods/exec', '', silent],
+  ['secrets', 'db', silent],
+])('warns of create on %s with the name %j only if that grants every name', (resource, name, expected) => {
+  const rule = new PolicyRule().resourceNames([name]).coreApi().resources([resource]).verbs(['create']);
+  expect(judge(role.rule(rule))).toEqual(expected);
+});
+
+it('warns after strict() exactly if the calls of .host() have left a rule without a host', () => {
+  const calls = fc.array(fc.constantFrom(undefined, '', 'example.com'), { minLength: 1, maxLength: 3 });
+  const property = fc.property(calls, (hosts) => {
+    const rule = hosts.reduce((one, host) => one.host(host), new IngressRule().path('/', 'web', 80));
+    const web = new Ingress('web').rule(rule);
+    const warnings = captureWarnings();
+    web.toJSON();
+    expect(warnings).toEqual([]);
+    expect(judge(web)).toEqual(warnedIf(!rule.unchecked().host, '.host()'));
+  });
+  fc.assert(property);
+});
+
+describe.each<readonly [string, (labels: Record<string, string>) => { toJSON(): object }]>([
+  ...selectorCalls,
+  ['matchLabels', (matchLabels) => policy.podSelector({ matchLabels })],
+  ['.labels()', (labels) => role.labels(labels)],
+  ["a Service's .selector()", (labels) => balancer.selector(labels)],
+  ['.set()', (labels) => role.set('metadata.labels', labels)],
+  ['a plain manifest', (labels) => manifests(Role.manifest('a', { metadata: { labels } }))],
+])('a spread in %s', (_, build) => {
+  it.each<[string, number, object]>([
+    ['Labels', 1, new Labels().insert('a', 'b')],
+    ['a Selector', 1, new Selector().insert('a', 'b')],
+    ['empty Labels', 0, new Labels()],
+    ['.toRecord()', 0, new Labels().insert('a', 'b').toRecord()],
+  ])('of %s gets %i warnings, and no error after strict()', (_source, count, source) => {
+    const warnings = captureWarnings();
+    strict();
+    build({ ...source, role: 'db' }).toJSON();
+    expect(warnings).toEqual(Array(count).fill(expect.stringContaining('a spread')));
+  });
 });

@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -6,6 +6,13 @@ import { newCommandWith } from '../src/commands/new.ts';
 
 const apps = join(import.meta.dirname, '../../../apps');
 const command = newCommandWith({ apps, isSeparate: false, dependencyOn: async () => '*' });
+const silent = { out: () => {}, err: () => {} };
+
+async function scratchFolder(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'k8sop-new-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  return folder;
+}
 
 it.each([
   ['webapp-operator', 'src/operator.ts'],
@@ -13,10 +20,26 @@ it.each([
   ['sidecar-injector', 'src/operator.ts'],
   ['manifests', 'src/shop.ts'],
 ])('a new %s calls strict() first in %s, and its README says so', async (sample, file) => {
-  const folder = await mkdtemp(join(tmpdir(), 'k8sop-new-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  await command.run([join(folder, 'shop'), '--sample', sample], { out: () => {}, err: () => {} });
+  const folder = await scratchFolder();
+  await command.run([join(folder, 'shop'), '--sample', sample], silent);
 
   expect(await readFile(join(folder, 'shop', file), 'utf8')).toMatch(/, strict } from .*\n(import .*\n)*\nstrict\(\);/);
   expect(await readFile(join(folder, 'shop/README.md'), 'utf8')).toContain(`\`${file}\` calls \`strict()\``);
+});
+
+it.each([
+  ['webapp-operator', 'k8sop-manifests check && vitest run'],
+  ['manifests', 'k8sop-manifests check && vitest run'],
+  ['replicated-kv', 'vitest run'],
+])('npm test of a new %s runs %s', async (sample, test) => {
+  const project = join(await scratchFolder(), 'shop');
+  await command.run([project, '--sample', sample], silent);
+  expect(JSON.parse(await readFile(join(project, 'package.json'), 'utf8'))).toMatchObject({ scripts: { test } });
+});
+
+it('--crd rejects a file of over 32 MiB', async () => {
+  const folder = await scratchFolder();
+  const dump = join(folder, 'dump.yaml');
+  await writeFile(dump, Buffer.alloc(32 * 2 ** 20 + 1, '#'));
+  await expect(command.run([join(folder, 'shop'), '--crd', dump], silent)).rejects.toThrow('limit of 32 MiB');
 });

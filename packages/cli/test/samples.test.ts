@@ -34,6 +34,11 @@ async function applied(...crds: KubeObject[]): Promise<readonly (string | undefi
 }
 
 describe('the samples', () => {
+  it('skip a file of over 32 MiB, and name the limit', async () => {
+    await writeFile(join(folder, 'dump.yaml'), Buffer.alloc(32 * 2 ** 20 + 1, '#'));
+    expect(await samples.apply([], async () => {})).toEqual([expect.stringMatching(/dump\.yaml .* limit of 32 MiB/)]);
+  });
+
   it('are applied once, and again after each change, including a revert', async () => {
     expect(await applied()).toEqual(['a', 'b']);
     expect(await applied()).toEqual([]);

@@ -10,6 +10,8 @@ export const usage = `usage: k8sop-manifests FILE… [options]
        k8sop-manifests types --own CRDS.yaml…
                                            the same for your own: the tokens carry the CRDs, so that an operator
                                            installs them ('-' instead of a file reads standard input)
+       k8sop-manifests check [TSCONFIG]    report discarded calls and spreads of builders, with the project's
+                                           TypeScript, and exit with 1 if there are any (default: tsconfig.json)
 
 import and types read files of up to 32 MiB each.
 

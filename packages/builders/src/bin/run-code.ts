@@ -4,13 +4,11 @@ import { importWarnings } from '../code/import-warnings.ts';
 import { DocumentError } from '../code/document-error.ts';
 import { typesModule } from '../code/types-module.ts';
 import type { KubeObject } from '../kinds/kind.ts';
+import { maxFileMebibytes } from './file-limit.ts';
 import { packageName } from './package-name.ts';
 import { readDocuments } from './read-documents.ts';
 import type { ManifestsOutput } from './print-manifests.ts';
 import { isStackOverflow, nestedTooDeeply } from './yaml-problem.ts';
-
-/** The YAML parser needs about 100 times a file's size in memory, and Node's heap has at most 4 GiB by default. */
-const maxFileMebibytes = 32;
 
 /** Prints one module for all files. Exit codes as for the whole command. */
 export async function runCode(

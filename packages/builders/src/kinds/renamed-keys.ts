@@ -13,6 +13,7 @@ const groups: ReadonlyMap<string, string> = new Map([
 ]);
 
 const renamed = String.raw`(_from|_default|_enum|_int|x_kubernetes_\w+)`;
+const asWholeKey = new RegExp(`^${renamed}$`);
 const asKeyOrPath = new RegExp(`[{,]"(?:${renamed}":|path":"[^"]*/${renamed}[/"])`, 'g');
 
 export function modelRenamesKeys({
@@ -28,6 +29,10 @@ export function modelRenamesKeys({
 /** The keys in the JSON of an object or a patch that look renamed. Only the API server knows whether one is valid, as the key of a map. */
 export function renamedKeysIn(json: string): readonly string[] {
   return Array.from(json.matchAll(asKeyOrPath), ([, key, inPath = '']) => key ?? inPath);
+}
+
+export function isRenamedKey(key: string): boolean {
+  return asWholeKey.test(key);
 }
 
 export function conversionAdvice(key: string): string {

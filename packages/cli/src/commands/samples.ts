@@ -3,6 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import type { KubeObject } from '@k8sop/builders';
 import { readDocuments } from '@k8sop/builders/command';
+import { maxFileMebibytes } from '@k8sop/builders/internal';
 import { messageOf, UsageError } from './command.ts';
 
 export class Samples {
@@ -59,7 +60,7 @@ export class Samples {
     const read = new Map<string, readonly KubeObject[]>();
     for (const file of await this.files()) {
       try {
-        const objects = await readDocuments(relative('.', file), undefined, warn);
+        const objects = await readDocuments(relative('.', file), undefined, warn, maxFileMebibytes);
         const state = JSON.stringify([crds, objects]);
         if (this.#applied.get(file) !== state) pending.push(...objects.map((object) => ({ file, object })));
         this.#applied.set(file, state);

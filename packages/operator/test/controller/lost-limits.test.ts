@@ -242,6 +242,21 @@ it('applies the labels of a Selector builder inside a plain manifest, and their 
   }
 });
 
+it.each<[string, (ctx: HandlerContext<typeof Site>, matchLabels: Record<string, string>) => Promise<unknown>]>([
+  ['ctx.list', (ctx, matchLabels) => ctx.list(NetworkPolicy, { selector: { matchLabels } })],
+  [
+    'a plain manifest of ctx.apply',
+    (ctx, matchLabels) => ctx.apply(NetworkPolicy.manifest('db', { spec: { podSelector: { matchLabels } } })),
+  ],
+])('warns of a spread of Labels in %s', async (_, use) => {
+  const warnings = captureWarnings();
+  const labels: object = new Labels().insert('tenant', 'blue');
+  await using t = await testOperator(sites(async (ctx) => void (await use(ctx, { ...labels }))).owns(NetworkPolicy));
+  await t.apply(site());
+  await t.idle();
+  expect(warnings).toEqual([expect.stringContaining('a spread')]);
+});
+
 describe('after strict(), when the last name leaves a list', () => {
   const read = new PolicyRule().coreApi().resources(['secrets']).verbs(['get']);
   const unlessEmpty = (names: string[]) => (names.length > 0 ? read.resourceNames(names) : undefined);

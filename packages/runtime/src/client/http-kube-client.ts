@@ -16,6 +16,7 @@ import type { ApiCall } from './api-call.ts';
 import { collectionPath, objectPath, queryText, versionPath } from './api-paths.ts';
 import { clientMetrics } from './client-metrics.ts';
 import { withConversionAdvice, withStrictValidation } from './client-node-models.ts';
+import { assertNoRenamedSchemaKey } from './renamed-schema-keys.ts';
 import type { ClusterAuth } from './cluster-auth.ts';
 import { ConnectionPool } from './connection-pool.ts';
 import type {
@@ -358,6 +359,7 @@ export class HttpKubeClient implements KubeClient {
   async #write<T extends KubeObject>(kind: ResourceKind<T>, call: ApiCall): Promise<WriteResult<T>> {
     assertNotRounded(call.body ?? '');
     const renamedKeys = modelRenamesKeys(kind) ? renamedKeysIn(call.body ?? '') : [];
+    if (renamedKeys.length > 0 && kind.kind === 'CustomResourceDefinition') assertNoRenamedSchemaKey(call.body ?? '');
     try {
       const response = await this.#sender.send(renamedKeys.length === 0 ? call : withStrictValidation(call));
       return { object: objectOf(kind, response), created: response.status === 201 };

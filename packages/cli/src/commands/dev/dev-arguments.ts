@@ -18,7 +18,7 @@ Press Enter to print the reconciled objects and their children. Ctrl-C stops eve
 FILE is a module that exports the operator, or that calls .run() on it. Leader election is off. The operator has only the
 RBAC permissions that k8sop manifests would grant.
 
-  --samples PATH    a YAML file or a folder of them (default: the folder samples, if it exists)
+  --samples PATH    a YAML file or a folder of them, up to 32 MiB each (default: the folder samples, if it exists)
   --inspect[=PORT]  open Node's debugger in the operator's process, on 127.0.0.1 and on the same port after each save
                     (default: 9229)
   --once            exit with 0 when the samples have settled: the queue is empty, and every Ready condition is true.

@@ -1,0 +1,48 @@
+/** `k8sop-manifests check [TSCONFIG]`: reports discarded calls and spreads of builders in a project's sources. */
+import { existsSync, statSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { usage } from './manifests-arguments.ts';
+import type { ManifestsOutput } from './print-manifests.ts';
+import { type SourceProblem, sourceProblems } from './source-problems.ts';
+import { inspectProject, UnknownApiError } from './typescript-project.ts';
+
+/** Exit codes as for the whole command. */
+export function runCheck(args: readonly string[], output: ManifestsOutput): 0 | 1 | 2 {
+  if (args.includes('--help') || args.includes('-h')) {
+    output.out(usage);
+    return 0;
+  }
+  const [path = '.', ...rest] = args;
+  if (path.startsWith('-') || rest.length > 0) {
+    output.err(`k8sop-manifests: check accepts one TSCONFIG, and no options\n\n${usage}`);
+    return 2;
+  }
+  try {
+    const problems = projectProblems(configAt(path));
+    for (const { file, line, message } of problems) output.err(`${relative('.', file)}:${line}: ${message}\n`);
+    return problems.length === 0 ? 0 : 1;
+  } catch (error) {
+    const isWarning = error instanceof UnknownApiError;
+    const reason = error instanceof Error ? error.message : String(error);
+    output.err(`k8sop-manifests: ${isWarning ? 'warning: ' : ''}checked nothing: ${reason}\n`);
+    return isWarning ? 0 : 1;
+  }
+}
+
+function configAt(path: string): string {
+  const config = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? join(path, 'tsconfig.json') : path;
+  if (!existsSync(config)) throw new Error(`${config} does not exist; pass the project's tsconfig.json, or its folder`);
+  if (!config.endsWith('.json'))
+    throw new Error(`${config} is no JSON file; pass the project's tsconfig.json, or its folder`);
+  return config;
+}
+
+function projectProblems(config: string): readonly SourceProblem[] {
+  const byFile = inspectProject(resolve(config), (project) =>
+    project.files.map((file) => sourceProblems(project, file)),
+  );
+  if (byFile.length > 0) return byFile.flat();
+  throw new Error(
+    `${config} includes no source file; set allowJs for JavaScript, or check each project that it references`,
+  );
+}

@@ -1,0 +1,101 @@
+/** The rules of `k8sop-manifests check`. Each looks at the syntax first, because a question about a type is slow. */
+import type { Node, SourceFile } from 'typescript-5.9';
+import type { TypeScriptProject } from './typescript-project.ts';
+
+export interface SourceProblem {
+  readonly file: string;
+  readonly line: number;
+  readonly message: string;
+}
+
+export function sourceProblems(project: TypeScriptProject, file: SourceFile): readonly SourceProblem[] {
+  const problems: SourceProblem[] = [];
+  const visit = (node: Node): void => {
+    const message = unresolvedImport(project, node) ?? discardedCall(project, node) ?? spreadBuilder(project, node);
+    if (message !== undefined) {
+      const { line } = file.getLineAndCharacterOfPosition(node.getStart());
+      problems.push({ file: file.fileName, line: line + 1, message });
+    }
+    node.forEachChild(visit);
+  };
+  file.forEachChild(visit);
+  return problems;
+}
+
+/** Without its types, no builder is recognised, and every file would pass. */
+function unresolvedImport({ ts, checker }: TypeScriptProject, node: Node): string | undefined {
+  if (!ts.isStringLiteral(node) || !/^(k8sop(\/|$)|@k8sop\/)/.test(node.text)) return undefined;
+  const { parent } = node;
+  const isDynamic = ts.isCallExpression(parent) && parent.expression.kind === ts.SyntaxKind.ImportKeyword;
+  if (!isDynamic && !ts.isImportDeclaration(parent) && !ts.isExportDeclaration(parent)) return undefined;
+  if (checker.getSymbolAtLocation(node) !== undefined) return undefined;
+  return `TypeScript cannot resolve '${node.text}', so its calls are not checked; install the package, and use the module resolution nodenext or bundler`;
+}
+
+function discardedCall(project: TypeScriptProject, node: Node): string | undefined {
+  const { ts } = project;
+  if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;
+  const { expression: receiver, name } = node.expression;
+  if (!isDiscarded(project, node) || !isImmutable(project, receiver) || !isImmutable(project, node)) return undefined;
+  const call = `.${name.text}(${node.arguments.length > 0 ? '…' : ''})`;
+  const correction = ts.isIdentifier(receiver)
+    ? `write ${receiver.text} = ${receiver.text}${call}, or chain the call`
+    : 'assign the result, or pass it on';
+  return `.${name.text}() has no effect, because it returns a copy that nobody uses; ${correction}. To discard it on purpose, write void before it`;
+}
+
+function spreadBuilder(project: TypeScriptProject, node: Node): string | undefined {
+  if (!project.ts.isSpreadAssignment(node)) return undefined;
+  const expression = alternativesOf(project, node.expression).find(
+    (one) => isImmutable(project, one) && hasProperty(project, one, 'toJSON'),
+  );
+  if (expression === undefined) return undefined;
+  const name = project.ts.isIdentifier(expression) ? expression.text : '(…)';
+  const correction = hasProperty(project, expression, 'matchExpression')
+    ? `${name}.insert(key, value) to add a label, or ...${name}.toJSON() for its matchLabels and matchExpressions`
+    : `...${name}.toJSON()`;
+  return `a spread of a builder copies none of its content; write ${correction}`;
+}
+
+/** Whether nothing receives the value of an expression. */
+function isDiscarded(project: TypeScriptProject, node: Node): boolean {
+  const { ts } = project;
+  const { parent } = node;
+  if (ts.isExpressionStatement(parent)) return true;
+  if (ts.isArrowFunction(parent)) return discardsResults(project, parent.parent);
+  return passedOperands(project, parent).includes(node) && isDiscarded(project, parent);
+}
+
+/** Whether `node` is a call that ignores what its callback returns. */
+function discardsResults(project: TypeScriptProject, node: Node): boolean {
+  const { ts } = project;
+  if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return false;
+  return node.expression.name.text === 'forEach';
+}
+
+/** The expressions whose value `node` can have: `labels` and `{}` for `(on ? labels : {})`. */
+function alternativesOf(project: TypeScriptProject, node: Node): readonly Node[] {
+  const operands = passedOperands(project, node);
+  return operands.length === 0 ? [node] : operands.flatMap((operand) => alternativesOf(project, operand));
+}
+
+/** The operands that become the value of `node`, if they are builders. */
+function passedOperands({ ts }: TypeScriptProject, node: Node): readonly Node[] {
+  if (ts.isParenthesizedExpression(node) || ts.isAwaitExpression(node)) return [node.expression];
+  if (ts.isConditionalExpression(node)) return [node.whenTrue, node.whenFalse];
+  if (!ts.isBinaryExpression(node)) return [];
+  const { AmpersandAmpersandToken, BarBarToken, QuestionQuestionToken } = ts.SyntaxKind;
+  const { kind } = node.operatorToken;
+  if (kind === AmpersandAmpersandToken) return [node.right];
+  return kind === BarBarToken || kind === QuestionQuestionToken ? [node.left, node.right] : [];
+}
+
+/** The names of methods would also match an author's mutable class. */
+function isImmutable(project: TypeScriptProject, node: Node): boolean {
+  return hasProperty(project, node, '~immutable');
+}
+
+function hasProperty({ checker }: TypeScriptProject, node: Node, name: string): boolean {
+  const type = checker.getNonNullableType(checker.getTypeAtLocation(node));
+  return checker.getPropertyOfType(type, name) !== undefined;
+}

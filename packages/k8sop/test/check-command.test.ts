@@ -1,0 +1,143 @@
+/** `k8sop-manifests check`, on the built packages and with each generation of TypeScript's API. */
+import { globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { runManifests } from '../../builders/src/bin/run-manifests.ts';
+
+const root = join(import.meta.dirname, '../../..');
+const compilers = {
+  '5.4': 'packages/builders/node_modules/typescript-5.4',
+  '5.9': 'packages/builders/node_modules/typescript-5.9',
+  '6.0': 'node_modules/typescript',
+  '7.0': 'node_modules/typescript-7',
+};
+const compilerOptions = { target: 'esnext', lib: ['esnext'], module: 'nodenext', strict: true };
+
+const declarations = `import { customResource, LeaseElection, Manager, Operator, RaftConfig, Type } from '@k8sop/operator';
+import { Annotations, Container, Deployment, Labels, PolicyRule, Secret, Selector } from '@k8sop/builders';
+const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });
+class Mutable { declare '~missing': never; verbs(): this { return this; } toJSON() { return {}; } }
+declare const on: boolean, optional: Labels | undefined, either: Deployment | Secret, untyped: any, rules: PolicyRule[];
+let rule = new PolicyRule(), labels = new Labels(), selector = new Selector(), operator = new Operator(Site);`;
+const wrong = [
+  "rule.resourceNames(['a']);",
+  'rule.coreApi().readOnly();',
+  'if (on) rule.readOnly();',
+  'on && rule.readOnly();',
+  'on || (rule.readOnly());',
+  'on ? rule.readOnly() : undefined;',
+  'await rule.readOnly();',
+  'rules.forEach((one) => on && one.readOnly());',
+  "optional?.insert('a', 'b');",
+  "either.label('a', 'b');",
+  "selector.insert('a', 'b');",
+  "new Annotations().insert('a', 'b');",
+  "new Deployment('a').container(new Container('a', 'a:1'));",
+  "Site.builder('a').spec({});",
+  'function narrow<R extends PolicyRule>(one: R) { one.readOnly(); }',
+  'class Own extends PolicyRule { narrow() { this.readOnly(); } }',
+  'operator.owns(Secret);',
+  "new Manager({ name: 'a' }).probes(false);",
+  "new RaftConfig('a').serviceName('a');",
+  "new LeaseElection('a').namespace('a');",
+  "({ ...labels, a: 'b' });",
+  '({ ...selector });',
+  '({ ...rule });',
+  '({ ...(on && labels) });',
+  '({ ...(optional ?? {}) });',
+];
+const correct = [
+  'void rule.readOnly();',
+  'rule = rule.readOnly();',
+  'on && (rule = rule.readOnly());',
+  'rule = on ? rule.readOnly() : rule;',
+  'rule.toJSON();',
+  'rules.pop();',
+  'rules.forEach((one) => rules.push(one.readOnly()));',
+  'const narrowed = rules.map((one) => one.readOnly());',
+  'new Mutable().verbs();',
+  'untyped.readOnly();',
+  'undeclared.readOnly();',
+  "new Set().add('k8sop');",
+  "await import('@k8sop/builders');",
+  "import '@k8sop/builders';",
+  '({ ...labels.toJSON(), ...new Mutable(), ...untyped, ...(optional && optional.toRecord()) });',
+];
+
+/** A project whose configuration lists only `main.ts`. `packages` are paths in this repository. */
+function project(packages: Record<string, string>, files: Record<string, string>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'k8sop-check-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, 'node_modules'));
+  for (const [name, path] of Object.entries(packages))
+    symlinkSync(join(root, path), join(folder, 'node_modules', name));
+  const config = JSON.stringify({ compilerOptions, include: ['main.ts'] });
+  const all = { 'package.json': '{ "type": "module" }', 'tsconfig.json': config, ...files };
+  for (const [file, text] of Object.entries(all)) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
+  }
+  return folder;
+}
+
+async function check(...args: string[]): Promise<{ code: number; printed: string }> {
+  let printed = '';
+  const print = (text: string) => void (printed += text);
+  const code = await runManifests(['check', ...args], { out: print, err: print });
+  return { code, printed };
+}
+
+const exit = (code: number, text: string) => ({ code, printed: expect.stringContaining(text) });
+
+describe.each(Object.entries(compilers))('with TypeScript %s', (_, typescript) => {
+  it('reports exactly the discarded calls and spreads of an imported file, with their corrections', async () => {
+    const lines = [...declarations.split('\n'), ...wrong, ...correct];
+    const files = { 'main.ts': "import './rules.js';", 'rules.ts': lines.join('\n') };
+    const { code, printed } = await check(project({ typescript, '@k8sop': 'packages' }, files));
+    const reported = Array.from(printed.matchAll(/rules\.ts:(\d+): /g), ([, line]) => lines[Number(line) - 1]);
+    expect(reported).toEqual(wrong);
+    expect(printed).toContain('write rule = rule.resourceNames(…)');
+    expect(printed).toContain('write ...labels.toJSON()');
+    expect(code).toBe(1);
+  });
+
+  it('fails for each unresolved import of k8sop, and for no other', async () => {
+    const source =
+      "import { a } from 'k8sop'; export * from '@k8sop/builders'; import('k8sop/testing'); import b from 'k8sop-b';";
+    const { code, printed } = await check(project({ typescript }, { 'main.ts': source }));
+    expect(printed.match(/(?<=cannot resolve ')[^']+/g)).toEqual(['k8sop', '@k8sop/builders', 'k8sop/testing']);
+    expect(code).toBe(1);
+  });
+
+  it('fails if the configuration includes no file', async () => {
+    expect(await check(project({ typescript }, {}))).toEqual(exit(1, 'includes no source file'));
+  });
+});
+
+it.each([
+  ['8.0.0', 0],
+  ['7.2.0', 0],
+  ['7.0.2', 1],
+])('says that it checked nothing if TypeScript %s has an unknown API, and exits with %i', async (version, code) => {
+  const files = {
+    'node_modules/typescript/package.json': JSON.stringify({ name: 'typescript', version, exports: {} }),
+  };
+  expect(await check(project({}, files))).toEqual(exit(code, 'checked nothing'));
+});
+
+it.each([
+  ['tsconfig.json', 'npm install --save-dev typescript'],
+  ['absent.json', 'absent.json does not exist'],
+  ['main.ts', "pass the project's tsconfig.json"],
+])('fails for %s in a project without TypeScript: %s', async (file, message) => {
+  expect(await check(join(project({}, { 'main.ts': '' }), file))).toEqual(exit(1, message));
+});
+
+it.each([[['--lint']], [['a', 'b']]])('rejects the arguments %j', async (args) => {
+  expect(await check(...args)).toEqual(exit(2, 'usage:'));
+});
+
+it.each(globSync('apps/*/tsconfig.json', { cwd: root }))('finds nothing in %s', async (config) => {
+  expect(await check(join(root, config))).toEqual({ code: 0, printed: '' });
+});
