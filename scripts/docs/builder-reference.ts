@@ -63,10 +63,18 @@ function section({ name, description, example, rows, bases }: Builder, names: re
   });
   return [
     `## ${name}\n\n${description}\n`,
-    `\`\`\`ts\nimport { ${used.join(', ')} } from 'k8sop/builders';\n\n${example};\n\`\`\`\n`,
+    `\`\`\`ts\nimport { ${used.join(', ')} } from 'k8sop/builders';\n\n${withResultAssigned(example)};\n\`\`\`\n`,
     ...(rows.length === 0 ? [] : [table(rows)]),
     ...(inherited.length === 0 ? [] : [`More methods: ${inherited.join(', ')}.\n`]),
   ].join('\n');
+}
+
+/** A docstring's example ends in an expression, such as `new Role(…)` or `Probe.http(…)`. As a statement, that would be a discarded call. */
+function withResultAssigned(example: string): string {
+  return example.replace(
+    /^(?:new )?([A-Z])(\w+)/m,
+    (start, initial: string, rest: string) => `const ${initial.toLowerCase()}${rest} = ${start}`,
+  );
 }
 
 function link(title: string): string {
