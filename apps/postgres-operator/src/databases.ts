@@ -42,7 +42,9 @@ export function databases(sql: Sql, installation: string | undefined) {
     const owners = 'select pg_get_userbyid(datdba) as owner from pg_database';
     const [role] = await run(ctx, `${roles} where rolname = ${literal(name)}`);
     const [database] = await run(ctx, `${owners} where datname = ${literal(name)}`);
-    const isForeign = (role && role['mark'] !== mark) || (database && database['owner'] !== name);
+    // A new password would open a database that was renamed to keep it from this object.
+    const [renamed] = database ? [] : await run(ctx, `${owners} where pg_get_userbyid(datdba) = ${literal(name)}`);
+    const isForeign = (role && role['mark'] !== mark) || (database && database['owner'] !== name) || renamed;
     return { mark, role, database, isForeign };
   }
 
@@ -57,7 +59,7 @@ export function databases(sql: Sql, installation: string | undefined) {
     const { mark, role, database, isForeign } = await find(ctx);
     if (isForeign) {
       await ctx.setCondition(Condition.ready(false, 'NameTaken'));
-      throw new Error(`the database or role ${name} exists, and this object did not create it; use another spec.name`);
+      throw new Error(`the database or role ${name} exists, and is in use elsewhere; use another spec.name`);
     }
     // CREATE DATABASE cannot share a transaction with a comment, so its owner carries the mark.
     const comment = `comment on role ${id(name)} is ${literal(mark)}`;

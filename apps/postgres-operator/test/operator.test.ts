@@ -35,6 +35,7 @@ async function remove(t: OperatorTest) {
 }
 
 async function reset() {
+  await sql('drop database if exists archive');
   await sql(`drop database if exists ${id(name)}`);
   await sql(`drop role if exists ${id(name)}`);
 }
@@ -71,6 +72,18 @@ it.each([
   await t.apply(disposable);
   await untilReason(t, 'NameTaken');
   await remove(t);
+  expect(await contents()).toEqual(before);
+});
+
+it('gives no password for a role whose database was renamed', async () => {
+  await using t = await testOperator(operator, options);
+  await t.apply(retained);
+  await untilReason(t, 'Created');
+  await remove(t);
+  await sql(`alter database ${id(name)} rename to archive`);
+  const before = await contents();
+  await t.apply(retained);
+  await untilReason(t, 'NameTaken');
   expect(await contents()).toEqual(before);
 });
 
