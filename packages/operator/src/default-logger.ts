@@ -60,7 +60,8 @@ function textOf(fields: LogFields): string {
 function errorOf(error: unknown): unknown {
   const fields = serializers.err(error as Error);
   const { message, cause } = Object(error) as Error;
-  return cause instanceof Error && message.includes(cause.message) ? { ...fields, message } : fields;
+  if (cause instanceof Error) return message.includes(cause.message) ? { ...fields, message } : fields;
+  return cause === undefined ? fields : { ...fields, cause }; // pino drops a cause that is no Error
 }
 
 /** For values that `JSON.stringify` rejects, such as circular references. */

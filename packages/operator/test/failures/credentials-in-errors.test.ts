@@ -74,6 +74,11 @@ it('passes the original error to a hand-written logger', async () => {
   expect((await log.logged((line) => 'err' in line))['err']).toBe(error);
 });
 
+it('logs the scalars of a plain cause, and names the rest', () => {
+  const { err } = JSON.parse(defaultLineOf(new Error('rejected', { cause: { status: 409, headers } })));
+  expect(err.cause).toEqual({ status: 409, omitted: 'headers' });
+});
+
 function defaultLineOf(error: unknown): string {
   using write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   openDefaultLogger('info').child({ first: error }).error('failed', { err: error });

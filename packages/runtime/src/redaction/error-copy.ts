@@ -1,7 +1,7 @@
 /** A copy of an error that serializers see only in part, and that code can use like the original. */
 import { inspect } from 'node:util';
 
-/** An error of the same class with `fields`. Its other members are not enumerable, and lead to the original. */
+/** An error of the same class with `fields`. Its other members are not enumerable, and lead to the original until they are assigned. */
 export function errorCopy(original: Error, fields: PropertyDescriptorMap): Error {
   const copy = new Error();
   delete copy.stack;
@@ -9,7 +9,11 @@ export function errorCopy(original: Error, fields: PropertyDescriptorMap): Error
   for (const name of memberNames(original)) {
     // The console prints these two even if they are not enumerable.
     if (name === 'cause' || name === 'errors') continue;
-    Object.defineProperty(copy, name, { get: () => memberOf(original, name), configurable: true });
+    Object.defineProperty(copy, name, {
+      get: () => memberOf(original, name),
+      set: (value) => Object.defineProperty(copy, name, { value, enumerable: true, writable: true }),
+      configurable: true,
+    });
   }
   return Object.defineProperties(copy, { ...fields, [inspect.custom]: { value: undefined } });
 }

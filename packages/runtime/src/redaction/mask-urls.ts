@@ -2,7 +2,7 @@
 
 /** What follows a scheme, up to the end of the URL or the next scheme. */
 const afterScheme = /(?<=(https?)?:\/\/)[^\s"]+?(?=[\s"]|:\/\/|$)/gi;
-const secretParameter = /([?&;][\w-]{0,32}(?:password|secret|token|key|sig|signature)=)[^\s&"']+/gi;
+const secretParameter = /([?&;][\w-]{0,32}(?:password|pass|pwd|auth|jwt|secret|token|key|sig|signature)=)[^\s&"']+/gi;
 /** A name and a colon that no port follows. */
 const startOfPassword = /^[^:[]*:(?!\d{1,5}(?:,|$))/;
 

@@ -18,6 +18,7 @@ describe('the message of a redacted error', () => {
     ['https://hunter2@git/a', 'https://***@git/a'],
     ['http://a:b@idp:80/ann@example.com', 'http://***@idp:80/ann@example.com'],
     ['oci://a:b@registry/app@sha256:ab', 'oci://a:***@registry/app@sha256:ab'],
+    ['/a?auth=a&pass=b&pwd=c&jwt=d', '/a?auth=***&pass=***&pwd=***&jwt=***'],
     ['GET /a?access_token=hunter2&page=2 failed', 'GET /a?access_token=***&page=2 failed'],
   ])('masks %s', (message, expected) => {
     expect(redactError(new Error(message)).message).toBe(expected);
@@ -107,4 +108,15 @@ describe('the fields of a log line', () => {
     const fields = { config, link: 'https://portal/approve?token=7' };
     expect(redactFields(fields)).toBe(fields);
   });
+});
+
+it('lets a serializer assign an omitted field, and leaves the original unchanged', () => {
+  const original = failure({ config, response: { data: 'quota' } });
+  const copy = Object.assign(redactError(original), { config: undefined, response: 'quota' });
+  expect(JSON.parse(JSON.stringify(copy))).toEqual({ response: 'quota', omitted: 'config, response' });
+  expect(original).toMatchObject({ config });
+});
+
+it.each(['clientSecret', 'secretAccessKey', 'private_key'])('omits the string %s', (name) => {
+  expect(printed(redactError(failure({ [name]: 'hunter2' })))).not.toContain('hunter2');
 });
