@@ -13,6 +13,7 @@ export class LeaderElection implements AsyncDisposable {
   constructor(gate: LeadershipGate) {
     this.#gate = gate;
     this.#running = gate.run((leadership) => this.#lead(leadership), this.#stop);
+    this.#running.catch((error: unknown) => this.#stop.abort(error)); // this process will never lead
   }
 
   /** Whether this process is the leader right now, read from the lease itself. */
@@ -20,7 +21,7 @@ export class LeaderElection implements AsyncDisposable {
     return this.#gate.current !== undefined;
   }
 
-  /** Resolves once this process leads. @throws the signal's reason; `SHUTTING_DOWN` after it was disposed. */
+  /** Resolves once this process leads. @throws the signal's reason; `SHUTTING_DOWN` after it was disposed; the error of a failed node. */
   async waitForLeadership({ signal }: { readonly signal: AbortSignal }): Promise<Leadership> {
     const ended = AbortSignal.any([signal, this.#stop.signal]);
     for (;;) {

@@ -50,7 +50,7 @@ describe('two clusters whose addresses are mixed up', () => {
     await misdirected.bootstrapOrJoin({ client: otherGroup.client });
     const message = await otherGroup.problem('belongs to cluster');
     expect(message).toMatch(
-      /\S+-[012] belongs to cluster \S+, not \S+: .* give it an empty data directory; if not, give each cluster a Service and a name of its own/,
+      /\S+-[012] belongs to cluster \S+, not \S+: .* compare their data .* give each a Service and a name of its own/,
     );
     await group.problem('belongs to cluster'); // both clusters report it
     expect(misdirected.status()).toMatchObject({ leaderId: 0, leaseUntilMs: 0 });
@@ -70,8 +70,8 @@ describe('duplicate ids', () => {
     await duplicate.start();
     const stop = new AbortController();
     const joining = duplicate.bootstrapOrJoin({ client: group.client, signal: stop.signal });
-    const message = await group.problem(`ordinal ${taken} is in use by a process with another storage`);
-    expect(message).toContain('do two pods have one name or nodeId?');
+    const message = await group.problem(`asks to join as group-${taken}, but a running member has that id`);
+    expect(message).toContain('stop the new node');
     stop.abort(new Error('seen enough'));
     await expect(joining).rejects.toThrow('seen enough');
     expect(group.node(leader).cluster.members()).toEqual(before);

@@ -23,7 +23,7 @@ describe.skipIf(!mountable)(`a node on a full disk${skipNote}`, () => {
     expect({ status, stderr }).toMatchObject({ status: 0 });
     expect(JSON.parse(stdout)).toEqual({
       problem: expect.stringMatching(
-        /^no room for \d+ B in .*: \d+ B left above the reserve of \d+ B; free space or enlarge/,
+        /^lone-0: no room for \d+ B in .*: \d+ B left above the reserve of \d+ B; free space or enlarge/,
       ),
       acknowledgedWhileFull: false,
       inOrder: true,

@@ -64,8 +64,9 @@ describe('a leadership transfer', () => {
 
     expect(await leader.transferLeadership({ work: 'over' })).toBe(true);
 
-    const { role, term, lastTerm, lastIndex, commit } = leader.driver.status();
-    expect({ role, lastTerm, commit }).toEqual({ role: 'follower', lastTerm: term, commit: lastIndex });
+    const { role, term, lastTerm, commit } = leader.driver.status();
+    expect({ role, lastTerm }).toEqual({ role: 'follower', lastTerm: term });
+    expect(commit).toBeGreaterThan(before.lastIndex);
     expect(term).toBeGreaterThan(before.term);
   }, 60_000);
 });

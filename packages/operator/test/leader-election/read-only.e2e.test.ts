@@ -95,7 +95,7 @@ describe.skipIf(!mountable)(`on a read-only file system${mountSkipNote}`, () => 
     (what) => {
       const { status, stdout, stderr } = inNamespace(readOnly, used, [...command.line, what, used]);
       expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
-      expect(stdout).toMatch(/cluster +[0-9a-f-]{36}/);
+      expect(stdout).toMatch(/cluster +[0-9a-f]{16}/);
     },
     90_000,
   );
@@ -104,7 +104,7 @@ describe.skipIf(!mountable)(`on a read-only file system${mountSkipNote}`, () => 
     const { status, stdout } = inNamespace(readOnlyRoot, used, [...command.line, 'inspect', used]);
     expect(status).toBe(1);
     expect(stdout).toContain('set TMPDIR to a writable directory');
-    expect(stdout).toMatch(/cluster +[0-9a-f-]{36}/); // it still prints what needs no temporary copy
+    expect(stdout).toMatch(/cluster +[0-9a-f]{16}/); // it still prints what needs no temporary copy
   }, 90_000);
 });
 

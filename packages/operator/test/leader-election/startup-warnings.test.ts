@@ -1,6 +1,6 @@
-import { RaftConfig, TlsConfig } from '@k8sop/operator';
-import { expect, it } from 'vitest';
-import { startupWarnings } from '../../src/leader-election/raft/main-thread/startup-warnings.ts';
+import { RaftConfig, RaftNodeManager, TlsConfig } from '@k8sop/operator';
+import { expect, it, vi } from 'vitest';
+import { managerWarnings, startupWarnings } from '../../src/leader-election/raft/main-thread/startup-warnings.ts';
 import { RunningOperator } from '../running-operator.ts';
 import { startWithWebApps, webApps } from '../web-apps.ts';
 
@@ -18,4 +18,30 @@ it('a replica without TLS and a data directory logs one warning for each, with t
 
 it('a replica with TLS and a data directory has no startup warning', () => {
   expect(startupWarnings(raft.tls(mtls).dataDir('/data').settings())).toEqual([]);
+});
+
+it.each([
+  { of: 'plaintext', config: raft, warnings: [/plaintext.*K8SOP_RAFT_TLS_DIR/] },
+  { of: 'nothing on loopback', config: raft.host('127.0.0.1'), warnings: [] },
+  {
+    of: 'an ignored .dataDir()',
+    config: raft.tls(mtls).dataDir('/data'),
+    warnings: [/\/data .* is ignored.*withLevel/],
+  },
+  { of: 'ignored managed certificates', config: raft.tls(mtls).certificates('managed'), warnings: [/neither issues/] },
+])('a manager in memory warns of $of, and does not call onProblem', async ({ config, warnings }) => {
+  using emitWarning = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  const problems: string[] = [];
+  await using node = RaftNodeManager.withMemory(config, { onProblem: (message) => problems.push(message) });
+  await node.start();
+  expect(emitWarning.mock.calls.map(([message]) => message)).toEqual(warnings.map((one) => expect.stringMatching(one)));
+  expect(problems).toEqual([]);
+});
+
+it.each([
+  { directory: '/data/', count: 0 },
+  { directory: '/data/raft', count: 0 },
+  { directory: '/elsewhere', count: 1 },
+])('withLevel on $directory has $count warnings beside .dataDir("/data")', ({ directory, count }) => {
+  expect(managerWarnings(raft.tls(mtls).dataDir('/data').settings(), directory)).toHaveLength(count);
 });

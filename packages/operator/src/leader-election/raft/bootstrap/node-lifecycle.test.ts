@@ -1,10 +1,16 @@
-import type { BootstrapOptions, IdentifyAnswer, JoinAnswer } from '@k8sop/raft-core';
+import {
+  type BootstrapOptions,
+  configurationOf,
+  emptyConfiguration,
+  type IdentifyAnswer,
+  type JoinAnswer,
+} from '@k8sop/raft-core';
 import { type KubeClient, type KubeObject, StatusError } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { MembershipConfigMap } from './membership-config-map.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
-import type { OpenedStorage } from '../protocol/participating-node.ts';
+import type { MemberState, OpenedStorage } from '../protocol/participating-node.ts';
 import { readReplicas } from '../main-thread/wanted-replicas.ts';
 
 /** An API server with two objects: the membership ConfigMap and a StatefulSet. */
@@ -40,6 +46,10 @@ class Newcomer implements AsyncDisposable {
   readonly configMap = new MembershipConfigMap(this.api.client, { namespace: 'default', clusterName: 'c' });
   readonly warnings: string[] = [];
   readonly rejections: unknown[] = [];
+  /** The fields of each `raft: no leader`. */
+  readonly diagnoses: object[] = [];
+  /** Makes the replica a member of a cluster. */
+  standing: Partial<MemberState> = {};
   readonly asked: number[] = [];
   readonly clusters = new Set<string>();
   /** A member's response to a join request. */
@@ -71,6 +81,8 @@ class Newcomer implements AsyncDisposable {
           member: this.bootstrapped !== undefined,
           leaderId: this.bootstrapped === undefined ? 0 : 1,
           leaderSeenMsAgo: 0,
+          configuration: emptyConfiguration,
+          ...this.standing,
         }),
         identify: async (id) => {
           await this.whenAsked();
@@ -102,6 +114,7 @@ class Newcomer implements AsyncDisposable {
       },
       log: (level, message, fields) => {
         if (level === 'warn') this.warnings.push(message);
+        if (message === 'raft: no leader') this.diagnoses.push(fields);
         if (message === 'raft: not admitted') this.rejections.push(fields?.['reason']);
       },
     });
@@ -217,11 +230,13 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     expect(newcomer.warnings).toContain('raft: the membership ConfigMap is missing');
   });
 
-  it('warns once a minute that its join request is rejected, and immediately when the reason changes', async () => {
+  it('warns after 10 s that its join request is rejected, then once a minute, and immediately when the reason changes', async () => {
     await using newcomer = new Newcomer();
     newcomer.responses = new Map([[3, response(3, 'living')]]);
     newcomer.start('/data');
     newcomer.admission = { type: 'refused', reason: 'a change is pending: applied 1, wait for 2' };
+    await newcomer.clock.advanceAsync(9_000);
+    expect(newcomer.rejections).toEqual([]);
     await newcomer.clock.advanceAsync(5_000);
     newcomer.admission = { type: 'refused', reason: 'a change is pending: applied 3, wait for 4' };
     await newcomer.clock.advanceAsync(5_000);
@@ -336,5 +351,69 @@ describe('a replica with an empty disk, whose ConfigMap names three voters', () 
       expect(await prepared.configMap.recordVoters({ ...record, leader: founder }, options)).toBe('kept');
     });
     expect([newcomer.bootstrapped, newcomer.warnings.at(-1)]).toEqual([undefined, advice]);
+  });
+});
+
+describe('a member without a leader', () => {
+  const members = (ids: readonly number[]) => ids.map((id) => ({ id, uuid: `u${id}` }));
+  const wiped = { ...response(3, ''), hello: { ...response(3, '').hello, uuid: 'new' } };
+  const joint = { voters: [1, 2, 3], outgoing: [3], recorded: [1, 2, 3] };
+
+  async function started(
+    { voters, outgoing, recorded }: typeof joint,
+    peers: readonly IdentifyAnswer[],
+  ): Promise<Newcomer> {
+    const node = new Newcomer();
+    const cluster = { clusterId: 'c', generation: 1 };
+    const record = { ...cluster, founder: { id: 3, uuid: 'u3' }, voters: members(recorded), pendingVoters: null };
+    await node.configMap.create(record, new AbortController().signal);
+    const configuration = { ...configurationOf(members(voters)), outgoing: members(outgoing) };
+    node.standing = { ...cluster, member: true, configuration };
+    node.responses = new Map(peers.map((peer) => [peer.hello.id, peer]));
+    node.start('/data');
+    return node;
+  }
+
+  it.each([
+    {
+      whom: 'a silent previous voter',
+      ...joint,
+      peers: [response(2, 'c')],
+      why: 'of the still needed previous voters 2, no response from 2: start them, or make them reachable',
+    },
+    {
+      whom: 'a previous voter whose disk is gone',
+      ...joint,
+      peers: [response(2, 'c'), wiped],
+      why: 'of the still needed previous voters 2, the storage of 2 was replaced',
+    },
+    {
+      whom: 'a voter that the ConfigMap lacks',
+      voters: [1, 2],
+      outgoing: [],
+      recorded: [1],
+      peers: [],
+      why: 'of the voters 0, 1, no response from 1: start them, or make them reachable',
+    },
+  ])('names $whom, and the way out', async ({ peers, why, ...configuration }) => {
+    await using node = await started(configuration, peers);
+    await node.clock.advanceAsync(30_000);
+    const fix = expect.stringMatching(/original volumes.*permanently lost.*empty volumes.*k8sop-raft recover c/);
+    expect(node.diagnoses).toEqual([{ why, fix }]);
+  });
+
+  it('advises no recovery while a peer hears from a leader', async () => {
+    await using node = await started(joint, [{ ...response(2, 'c'), leaderId: 3, leaderSeenMsAgo: 0 }]);
+    await node.clock.advanceAsync(30_000);
+    expect(node.diagnoses).toEqual([{ why: expect.stringContaining('no response from 2') }]);
+  });
+
+  it('does not warn if each election ends within 10 s', async () => {
+    await using node = await started(joint, []);
+    for (const leaderId of [0, 3, 0, 3]) {
+      node.standing = { ...node.standing, leaderId };
+      await node.clock.advanceAsync(10_000);
+    }
+    expect(node.warnings).toEqual([]);
   });
 });

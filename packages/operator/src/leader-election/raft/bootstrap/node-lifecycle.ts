@@ -11,7 +11,6 @@ import {
   configurationOf,
   type IdentifyAnswer,
   type NodeId,
-  nodeIdOf,
   ordinalOf,
 } from '@k8sop/raft-core';
 import { type Clock, sleep } from '@k8sop/runtime';
@@ -26,11 +25,13 @@ import {
   nextGeneration,
   type StoredRecord,
 } from './membership-config-map.ts';
-import { lostMajority, ordinalsOf, type SelfDescription } from './lost-majority.ts';
+import { hearsLeader, lostMajority, ordinalsOf, type SelfDescription } from './lost-majority.ts';
 import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
-import type { RaftSettings } from '../protocol/raft-settings.ts';
+import { electionGraceMs, fewestReplicas, listedIds, type RaftSettings } from '../protocol/raft-settings.ts';
+import { ReportLimiter } from '../protocol/report-limiter.ts';
 import { type ReplicaReading, wants } from '../main-thread/wanted-replicas.ts';
-import { recoveryAdvice } from './recovery-advice.ts';
+import { missingVoters } from './missing-voters.ts';
+import { missingVotersAdvice, recoveryAdvice } from './recovery-advice.ts';
 
 export interface NodeLifecycleOptions {
   readonly node: ParticipatingNode;
@@ -67,9 +68,6 @@ const idleCheckMs = 1_000;
 const firstWaitMs = 250;
 const lastWaitMs = 2_000;
 const identifyLimitMs = 1_000;
-const repeatWarningMs = 60_000;
-/** Assumed when neither a StatefulSet nor a list gives the number of replicas. */
-const fewestReplicas = 3;
 /** This many ordinals are asked whether there is a cluster, however few replicas are wanted now. */
 const mostVoters = 7;
 /** Replicas that start together respond within this time; a replica that waits longer asks less often. */
@@ -77,7 +75,7 @@ const promptMs = 10_000;
 
 export class NodeLifecycle {
   readonly #options: NodeLifecycleOptions;
-  readonly #reportedAtMs = new Map<string, number>();
+  readonly #limiter: ReportLimiter;
   readonly #joined = Promise.withResolvers<void>();
   #storage: OpenedStorage;
   /** Since when each round of responses has shown that the majority is lost. */
@@ -91,6 +89,7 @@ export class NodeLifecycle {
   constructor(options: NodeLifecycleOptions) {
     this.#options = options;
     this.#storage = options.storage;
+    this.#limiter = new ReportLimiter(options.clock);
     this.#joined.promise.catch(() => {}); // `run` reports it too
   }
 
@@ -172,6 +171,7 @@ export class NodeLifecycle {
     const { node, configMap, signal, doing } = this.#options;
     const standing = await node.standing();
     if (this.#isLed(standing)) {
+      this.#limiter.endStates();
       doing('an election is in progress'); // of interest only while none is known
       if (standing.member) this.#outlook = undefined;
       return 'settled';
@@ -203,7 +203,7 @@ export class NodeLifecycle {
   #isLed({ member, leaderId, leaderSeenMsAgo, clusterId }: MemberState): boolean {
     const { clock, settings } = this.#options;
     const nowMs = clock.nowMs();
-    const graceMs = Math.max(2_000, 8 * settings.electionTimeoutMs);
+    const graceMs = electionGraceMs(settings);
     // A learner that was removed, or is partitioned, names its last leader forever: it never campaigns.
     if (member && leaderId !== 0 && leaderSeenMsAgo < graceMs) {
       this.#leaderlessAtMs = undefined;
@@ -243,7 +243,7 @@ export class NodeLifecycle {
       this.#outlook = undefined;
       doing(`asking ${why} to admit this node`);
       this.#report('warn', 'raft: the membership ConfigMap is missing', { configMap: configMap.name, members: why });
-      return (await this.#join(verdict, responses)) ? 'settled' : 'waits';
+      return (await this.#join(verdict, responses)) === 'joined' ? 'settled' : 'waits';
     }
     this.#unrecordedAtMs ??= nowMs;
     this.#outlook = verdict.type === 'ask' ? undefined : 'forming';
@@ -277,7 +277,7 @@ export class NodeLifecycle {
   async #seek(stored: StoredRecord, standing: MemberState): Promise<CheckOutcome> {
     const { settings, replicas, clock, signal, doing } = this.#options;
     const { record } = stored;
-    const { clusterId, generation } = standing;
+    const { clusterId, configuration } = standing;
     const beginning = clusterId === '' ? beginningOf(this.#storage, record) : undefined;
     if (beginning?.type === 'bootstrap') {
       await this.#bootstrap(beginning.bootstrap); // our write succeeded, and its response was lost
@@ -285,19 +285,15 @@ export class NodeLifecycle {
     }
     const startedMs = clock.nowMs();
     const reading = clusterId === '' ? await replicas(signal) : 'none';
-    const responses = await this.#askAll(idsToAsk(record, settings, reading), standing);
-    if (await this.#join(record, responses)) return 'settled';
+    const electorate = [...configuration.voters, ...configuration.outgoing].map(({ id }) => id);
+    const responses = await this.#askAll([...idsToAsk(record, settings, reading), ...electorate], standing);
+    const admission = await this.#join(record, responses);
+    if (admission === 'joined') return 'settled';
     const isReinstall =
       typeof reading === 'object' && isLeftover(stored, reading) && [...responses.values()].every(({ empty }) => empty);
     this.#outlook = isReinstall || record.voters.length === 1 ? 'forming' : undefined;
     if (clusterId !== '') {
-      const silent = record.voters.filter(({ id }) => !responses.has(id));
-      const why =
-        silent.length === 0
-          ? `no leader of generation ${generation} responds`
-          : `of the voters ${ordinalsOf(record.voters)}, no response from ${ordinalsOf(silent)}: start them, or make them reachable`;
-      doing(why);
-      this.#report('warn', 'raft: no leader', { why });
+      if (admission === 'noLeader') this.#reportNoLeader(record, standing, responses);
       return 'waits';
     }
     const heldMs = this.#suspectedAtMs === undefined ? 0 : startedMs - this.#suspectedAtMs;
@@ -321,6 +317,21 @@ export class NodeLifecycle {
     doing(`the majority is lost (${why}): restore their volumes, or run ${command}`);
     this.#report('warn', 'raft: the majority is lost; restore the volumes, or run the command', { why, command });
     return 'suspects';
+  }
+
+  #reportNoLeader(
+    record: MembershipRecord,
+    { configuration, generation }: MemberState,
+    responses: ReadonlyMap<NodeId, SelfDescription>,
+  ): void {
+    const { settings, doing } = this.#options;
+    const missing =
+      missingVoters(configuration, responses) ?? missingVoters({ voters: record.voters, outgoing: [] }, responses);
+    const why = missing ?? `no leader of generation ${generation} responds`;
+    const isLedElsewhere = [...responses.values()].some((response) => hearsLeader(response, electionGraceMs(settings)));
+    const advice = missing === undefined || isLedElsewhere ? {} : { fix: missingVotersAdvice(settings, record) };
+    doing(why);
+    this.#warnIfLasting('raft: no leader', { why, ...advice });
   }
 
   async #bootstrapNext(stored: StoredRecord, why: string): Promise<CheckOutcome> {
@@ -376,7 +387,7 @@ export class NodeLifecycle {
   async #join(
     { clusterId, generation }: ClusterName,
     responses: ReadonlyMap<NodeId, SelfDescription>,
-  ): Promise<boolean> {
+  ): Promise<'joined' | 'rejected' | 'noLeader'> {
     const { node, settings } = this.#options;
     const members = [...responses.values()].filter(
       (response) => response.clusterId === clusterId && response.generation === generation,
@@ -388,26 +399,28 @@ export class NodeLifecycle {
       const response = await node.ask(contact, { clusterId, generation });
       if (response?.type === 'joined') {
         this.#joined.resolve();
-        return true;
+        this.#limiter.endStates();
+        return 'joined';
       }
       if (response?.type === 'notLeader' && response.leaderId !== 0) candidates.add(response.leaderId); // still to be visited
       if (response?.type === 'refused') {
         this.#options.doing(`${contact - 1} rejected the join request: ${response.reason}`);
-        this.#report('warn', 'raft: not admitted', { by: contact - 1, reason: response.reason });
-        return false;
+        this.#warnIfLasting('raft: not admitted', { by: contact - 1, reason: response.reason });
+        return 'rejected';
       }
     }
-    return false;
+    return 'noLeader';
+  }
+
+  /** For a state that a healthy start passes through. */
+  #warnIfLasting(message: string, fields: Readonly<Record<string, string | number>>): void {
+    this.#limiter.ifLasting(message, () => this.#report('warn', message, fields));
   }
 
   /** Logs the same line at most once a minute, whatever numbers it names; another reason is another line. */
   #report(level: 'info' | 'warn', message: string, fields: Readonly<Record<string, string | number>>): void {
-    const nowMs = this.#options.clock.nowMs();
     const line = `${message} ${JSON.stringify(fields)}`.replaceAll(/\d+/g, '#');
-    const last = this.#reportedAtMs.get(line);
-    if (last !== undefined && nowMs - last < repeatWarningMs) return;
-    this.#reportedAtMs.set(line, nowMs);
-    this.#options.log(level, message, fields);
+    this.#limiter.oncePerMinute(line, () => this.#options.log(level, message, fields));
   }
 }
 
@@ -430,10 +443,6 @@ function idsToAsk(
 /** The StatefulSet does not want this pod, and has no pods that it does not want. */
 function isScaledAway(reading: ReplicaReading, id: NodeId): boolean {
   return typeof reading === 'object' && reading.trimmed && !wants(reading, ordinalOf(id));
-}
-
-function listedIds({ peers }: Pick<RaftSettings, 'peers'>): readonly NodeId[] | undefined {
-  return peers === undefined ? undefined : Object.keys(peers).map((ordinal) => nodeIdOf(Number(ordinal)));
 }
 
 function firstIds(count: number): readonly NodeId[] {

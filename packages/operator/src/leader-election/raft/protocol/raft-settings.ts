@@ -1,5 +1,5 @@
 /** A Raft node's settings as plain data: it is sent to the consensus thread. Made by `RaftConfig`, never by hand. */
-import type { NodeId } from '@k8sop/raft-core';
+import { type NodeId, nodeIdOf } from '@k8sop/raft-core';
 import type { TlsConfig } from '@k8sop/raft-grpc/tls-config';
 
 export interface RaftSettings {
@@ -17,6 +17,8 @@ export interface RaftSettings {
   readonly dataDir: string | undefined;
   readonly onCorruptStorage: 'rejoin' | 'stop';
   readonly tls: TlsConfig;
+  /** The replicas are to issue their certificates, which only operators do. */
+  readonly hasManagedCertificates?: boolean;
   readonly electionTimeoutMs: number;
   readonly heartbeatMs: number;
   readonly takeoverGraceMs: number;
@@ -25,4 +27,17 @@ export interface RaftSettings {
   readonly bootstrap: 'record' | 'expect';
   /** Ordinal → host:port; replaces DNS. */
   readonly peers: Readonly<Record<number, string>> | undefined;
+}
+
+/** Assumed when neither a StatefulSet nor a list gives the number of replicas. */
+export const fewestReplicas = 3;
+
+/** The ids of `peers`, in ascending order. */
+export function listedIds({ peers }: Pick<RaftSettings, 'peers'>): readonly NodeId[] | undefined {
+  return peers === undefined ? undefined : Object.keys(peers).map((ordinal) => nodeIdOf(Number(ordinal)));
+}
+
+/** How long a node waits for a leader before it asks its peers. */
+export function electionGraceMs({ electionTimeoutMs }: Pick<RaftSettings, 'electionTimeoutMs'>): number {
+  return Math.max(2_000, 8 * electionTimeoutMs);
 }

@@ -134,3 +134,12 @@ describe('the replicated map', () => {
     expect(text(restored.get('k'))).toBe('old');
   });
 });
+
+it('a map that was restored from a snapshot is full at the same size as its source', async () => {
+  const source = new KvStateMachine(10);
+  await apply(source, { op: 'put', key: 'a', value: bytes('12345') });
+  const restored = new KvStateMachine(10);
+  await restored.restore(source.snapshot({ signal }), { signal });
+  const puts = ['1234', '123'].map((digits): KvCommand => ({ op: 'put', key: 'b', value: bytes(digits) }));
+  expect(await apply(restored, ...puts)).toEqual([kvResult.full, kvResult.applied]);
+});

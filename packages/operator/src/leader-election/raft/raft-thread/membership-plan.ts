@@ -19,6 +19,8 @@ export interface WantedReplicas {
   readonly admitted: OrdinalRange | undefined;
   /** Confirmed by a second reading: all other members are removed. */
   readonly kept: OrdinalRange | undefined;
+  /** In place of both where members may run outside the StatefulSet: these will join, and no other is rejected or removed. */
+  readonly expected?: OrdinalRange | undefined;
 }
 
 export function isWanted(range: OrdinalRange | undefined, id: NodeId): boolean {

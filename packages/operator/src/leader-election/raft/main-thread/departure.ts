@@ -1,0 +1,75 @@
+/**
+ * How a node stops, in operators and in `RaftNodeManager`: it transfers leadership, and leaves the cluster if its log will not come
+ * back. No method rejects, because a node that has failed reports that itself.
+ */
+import { type Clock, sleep } from '@k8sop/runtime';
+import type { MemberState } from '../protocol/participating-node.ts';
+import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
+
+export interface DepartureOptions {
+  readonly node: {
+    /** Resolves with whether another node leads now. */
+    transfer(request: TransferRequest): Promise<boolean>;
+    /** Resolves with whether the node has left. */
+    leave(limitMs: number): Promise<boolean>;
+    standing(): Promise<MemberState>;
+  };
+  readonly isInMemory: boolean;
+  readonly isScaledAway: () => Promise<boolean>;
+  readonly clock: Clock;
+  /** Aborted when the node is closed. */
+  readonly signal: AbortSignal;
+}
+
+/** How long a process that stops waits for the others to remove it. */
+const leaveLimitMs = { memory: 1_000, scaledAway: 5_000 };
+/** The successor's first writes have priority: on one host, this process's shutdown would take CPU from them. */
+const successorsTurnMs = 50;
+
+export class Departure {
+  readonly #options: DepartureOptions;
+  #begun: Promise<boolean> | undefined;
+  /** The log will not come back: it is only in memory, or the pod was scaled away. */
+  #isPermanent: boolean;
+
+  constructor(options: DepartureOptions) {
+    this.#options = options;
+    this.#isPermanent = options.isInMemory;
+  }
+
+  /** Transfers leadership before it asks the API server anything. Runs once, and resolves with whether this node no longer leads. */
+  begin(work: TransferRequest['work']): Promise<boolean> {
+    this.#begun ??= this.#begin(work);
+    return this.#begun;
+  }
+
+  /** Call it once the leader's work is over. Another replica that is stopping may have transferred leadership to this node meanwhile. */
+  async transferAgain(): Promise<boolean> {
+    return (await this.begin('ends')) && (await this.#transfer('over'));
+  }
+
+  /** Removes this member if it stops permanently. The node must no longer lead, or ask to join. */
+  async leave(): Promise<boolean> {
+    const { node, isInMemory } = this.#options;
+    if (!this.#isPermanent) return false;
+    try {
+      const { member } = await node.standing();
+      return member && (await node.leave(isInMemory ? leaveLimitMs.memory : leaveLimitMs.scaledAway));
+    } catch {
+      return false; // the others continue without it
+    }
+  }
+
+  async #begin(work: TransferRequest['work']): Promise<boolean> {
+    const { clock, signal, isInMemory, isScaledAway } = this.#options;
+    const transferred = await this.#transfer(work);
+    await sleep(clock, successorsTurnMs, { signal }).catch(() => {}); // aborted: the node is closed
+    if (isInMemory || !(await isScaledAway())) return transferred;
+    this.#isPermanent = true;
+    return transferred || (await this.#transfer(work));
+  }
+
+  async #transfer(work: TransferRequest['work']): Promise<boolean> {
+    return await this.#options.node.transfer({ work, permanently: this.#isPermanent }).catch(() => false);
+  }
+}
