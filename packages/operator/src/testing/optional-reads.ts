@@ -12,9 +12,22 @@ export class OptionalReads {
     if (this.#isOptional.get(id) !== false) this.#isOptional.set(id, isOptional);
   }
 
-  has({ verb, resource, subresource, namespace, name }: TracedRequest): boolean {
-    return verb === 'get' && !subresource && this.#isOptional.get(idOf(resource, namespace, name)) === true;
+  /** The requests without those reads. */
+  neededAmong(requests: readonly TracedRequest[]): readonly TracedRequest[] {
+    const objectOf = ({ resource, namespace, name }: TracedRequest): string => idOf(resource, namespace, name);
+    const decidedByRead = new Set(requests.filter(needsLiveObject).map(objectOf));
+    return requests.filter((request) => {
+      const id = objectOf(request);
+      const isOptional = request.verb === 'get' && !request.subresource && this.#isOptional.get(id) === true;
+      return !isOptional || decidedByRead.has(id);
+    });
   }
+}
+
+/** Without the live object, the runtime can neither repair a rejected apply nor keep a workload's replicas. */
+function needsLiveObject({ verb, code, query }: TracedRequest): boolean {
+  const keepsReplicas = new URLSearchParams(query).get('fieldManager') === 'k8sop-replicas';
+  return verb === 'patch' && (code === 409 || code === 422 || keepsReplicas);
 }
 
 /** A request for a Namespace has its name as its namespace, too. */
