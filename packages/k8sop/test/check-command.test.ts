@@ -98,7 +98,7 @@ describe.each(Object.entries(compilers))('with TypeScript %s', (_, typescript) =
     const reported = Array.from(printed.matchAll(/rules\.ts:(\d+): /g), ([, line]) => lines[Number(line) - 1]);
     expect(reported).toEqual(wrong);
     expect(printed).toContain('write rule = rule.resourceNames(…)');
-    expect(printed).toContain('write ...labels.toJSON()');
+    expect(printed).toContain('write ...labels.toRecord()');
     expect(code).toBe(1);
   });
 

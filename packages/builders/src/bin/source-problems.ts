@@ -39,7 +39,7 @@ function discardedCall(project: TypeScriptProject, node: Node): string | undefin
   if (!isDiscarded(project, node) || !isImmutable(project, receiver) || !isImmutable(project, node)) return undefined;
   const call = `.${name.text}(${node.arguments.length > 0 ? '…' : ''})`;
   const correction = ts.isIdentifier(receiver)
-    ? `write ${receiver.text} = ${receiver.text}${call}, or chain the call`
+    ? `chain the call, or use let and write ${receiver.text} = ${receiver.text}${call}`
     : 'assign the result, or pass it on';
   return `.${name.text}() has no effect, because it returns a copy that nobody uses; ${correction}. To discard it on purpose, write void before it`;
 }
@@ -53,7 +53,7 @@ function spreadBuilder(project: TypeScriptProject, node: Node): string | undefin
   const name = project.ts.isIdentifier(expression) ? expression.text : '(…)';
   const correction = hasProperty(project, expression, 'matchExpression')
     ? `${name}.insert(key, value) to add a label, or ...${name}.toJSON() for its matchLabels and matchExpressions`
-    : `...${name}.toJSON()`;
+    : `...${name}.${hasProperty(project, expression, 'toRecord') ? 'toRecord' : 'toJSON'}()`;
   return `a spread of a builder copies none of its content; write ${correction}`;
 }
 

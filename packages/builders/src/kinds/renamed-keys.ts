@@ -36,6 +36,10 @@ export function isRenamedKey(key: string): boolean {
 }
 
 export function conversionAdvice(key: string): string {
+  return `${spellingAdvice(key)}, or convert the model with parse(dumpYaml(model)) of its version 2`;
+}
+
+export function spellingAdvice(key: string): string {
   const field = key.replace(/^_/, '').replaceAll('_', '-');
-  return `@kubernetes/client-node spells "${field}" as "${key}"; write "${field}", or convert the model with parse(dumpYaml(model)) of its version 2`;
+  return `@kubernetes/client-node spells "${field}" as "${key}"; write "${field}"`;
 }

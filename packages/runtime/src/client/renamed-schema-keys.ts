@@ -2,7 +2,7 @@
  * The API server decodes `items` and `additionalProperties` of a CRD without strict validation, so it drops a renamed key of
  * `@kubernetes/client-node` there in silence. The client has to find that key itself.
  */
-import { conversionAdvice, isRenamedKey } from '@k8sop/builders/internal';
+import { isRenamedKey, spellingAdvice } from '@k8sop/builders/internal';
 import { RuntimeError } from '../errors.ts';
 
 type Path = readonly string[];
@@ -23,7 +23,7 @@ const schemaDepth = 5;
 export function assertNoRenamedSchemaKey(body: string): void {
   const path = writtenPaths(JSON.parse(body)).find(isDropped);
   if (path === undefined) return;
-  const advice = conversionAdvice(path.at(-1) ?? '');
+  const advice = spellingAdvice(path.at(-1) ?? ''); // dumpYaml converts nothing there
   throw new RuntimeError(
     'OPTION_INVALID',
     `CustomResourceDefinition: the API server would drop ${path.join('.')}; ${advice}`,
