@@ -40,7 +40,6 @@ export interface FluentState<T> {
 
 /** Base of builders of `T`; `M` is the union of required calls that are still missing. */
 export abstract class Fluent<T extends object, M extends string = never> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static readonly guardedCalls: GuardedCalls = {
     when: 'unguarded',
     pipe: 'unguarded',

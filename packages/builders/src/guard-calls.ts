@@ -14,7 +14,8 @@ import { isObject } from './is-object.ts';
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
 /**
- * The methods of a class that differ from the default, which is a no-op when all arguments are `undefined`.
+ * `guardCalls` wraps the methods of each class that declares this table. By default, `null` throws, and a call is a no-op when all its
+ * arguments are `undefined`. The table lists the methods that differ:
  *
  * - `2` or `3`: the call needs that many leading arguments, and is a no-op when any of them is `undefined`.
  * - `0`: the call always runs, because it takes only options, or records that its value is missing.

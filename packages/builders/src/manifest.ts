@@ -38,7 +38,6 @@ const apiTypes = new WeakMap<object, string>();
 
 /** Base of builders of cluster-scoped objects. */
 export abstract class ClusterManifest<T extends KubeObject, M extends string = never> extends Fluent<T, M> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { toYAML: 'unguarded', label: 2, annotation: 2 };
 
   protected constructor(name: string, fields: object = {}) {
@@ -154,7 +153,6 @@ export abstract class ClusterManifest<T extends KubeObject, M extends string = n
 
 /** Base of builders of namespaced objects. */
 export abstract class NamespacedManifest<T extends KubeObject, M extends string = never> extends ClusterManifest<T, M> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   /** Namespace of the object. @default the namespace that the object is applied to */

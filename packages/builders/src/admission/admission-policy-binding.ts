@@ -16,7 +16,6 @@ export interface PolicyBindingObject extends KubeObject {
 
 /** Base of builders of bindings. */
 export abstract class AdmissionPolicyBinding<T extends PolicyBindingObject> extends ClusterManifest<T> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { namespaceSelector: 0 };
 
   protected constructor(name: string, policy: Named | undefined) {

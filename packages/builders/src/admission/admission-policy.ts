@@ -33,7 +33,6 @@ export interface AdmissionPolicyObject extends KubeObject {
 
 /** Base of builders of policies. CEL sees `object`, `oldObject`, `request`, `params`, `namespaceObject` and `variables`. */
 export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends ClusterManifest<T> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { namespaceSelector: 0 };
 
   /** Matches these operations on resources of an API group; `''` is the core group, `'*'` all. */

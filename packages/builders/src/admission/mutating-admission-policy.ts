@@ -16,7 +16,6 @@ import { AdmissionPolicy } from './admission-policy.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy/
  */
 export class MutatingAdmissionPolicy extends AdmissionPolicy<V1MutatingAdmissionPolicy> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'admissionregistration.k8s.io/v1';

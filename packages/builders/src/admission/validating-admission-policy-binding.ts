@@ -15,7 +15,6 @@ import { AdmissionPolicyBinding } from './admission-policy-binding.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/
  */
 export class ValidatingAdmissionPolicyBinding extends AdmissionPolicyBinding<V1ValidatingAdmissionPolicyBinding> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'admissionregistration.k8s.io/v1';

@@ -18,7 +18,6 @@ const reasons: readonly string[] = ['Forbidden', 'Invalid', 'RequestEntityTooLar
  * @see https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/
  */
 export class ValidatingAdmissionPolicy extends AdmissionPolicy<V1ValidatingAdmissionPolicy> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'admissionregistration.k8s.io/v1';

@@ -16,7 +16,6 @@ import { checkWebhook, type Webhook } from './webhook.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
  */
 export class ValidatingWebhookConfiguration extends ClusterManifest<V1ValidatingWebhookConfiguration> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'admissionregistration.k8s.io/v1';

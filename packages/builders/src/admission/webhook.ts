@@ -36,7 +36,6 @@ export interface WebhookServiceOptions {
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
  */
 export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { namespaceSelector: 0, objectSelector: 0 };
 
   constructor(name: string) {

@@ -24,7 +24,6 @@ class PriorityClassBuilder<M extends PriorityClassCalls = PriorityClassCalls> ex
   static readonly plural = 'priorityclasses';
   static readonly namespaced = false;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {

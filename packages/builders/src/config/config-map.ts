@@ -15,7 +15,6 @@ class ConfigMapBuilder<K extends string = never> extends NamespacedManifest<V1Co
   static readonly plural = 'configmaps';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { fromFile: 2, binaryData: 2 };
 
   /** Keys that can be referred to; never present at run time. A function type, so that more keys are assignable to fewer. */

@@ -51,7 +51,6 @@ class SecretBuilder<K extends string = never> extends NamespacedManifest<V1Secre
   static readonly plural = 'secrets';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { stringData: 2, fromFile: 2 };
 
   /** Keys that can be referred to; never present at run time. A function type, so that more keys are assignable to fewer. */

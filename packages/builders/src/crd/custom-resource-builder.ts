@@ -12,7 +12,6 @@ export abstract class CustomResourceBuilder<T extends KubeObject, M extends stri
   T,
   M
 > {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   /** Sets the whole spec. A later call replaces it. */

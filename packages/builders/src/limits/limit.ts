@@ -16,6 +16,12 @@ export type PartsOf<T, P> = (object: Partial<T>) => readonly (P | undefined)[] |
 /**
  * The lost limits of `part`, as limits of the object that holds it. They end when a typed call replaces the part. An edit can change and
  * move parts, so it repairs one only if it leaves fewer parts without that limit.
+ *
+ * For example, a Role gets the rule `read.resourceNames([])`. The rule is the part, "only these names" is its lost limit, and `partsOf`
+ * selects the Role's rules. Before the edits, one rule has no names.
+ *
+ * - An edit sets that rule's `resourceNames`. No rule without names is left, so the limit is repaired.
+ * - An edit only changes its verbs. One rule without names is still left, so the limit stays lost.
  */
 export function limitsOfPart<T, P extends object>(
   part: P,

@@ -16,7 +16,6 @@ class IngressClassBuilder<M extends IngressClassCalls = IngressClassCalls> exten
   static readonly plural = 'ingressclasses';
   static readonly namespaced = false;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {

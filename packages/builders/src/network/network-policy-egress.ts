@@ -11,7 +11,6 @@ import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';
  * @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
  */
 export class NetworkPolicyEgress extends NetworkPolicyRule {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {
     to: 0,
     toNamespaceSelector: 0,

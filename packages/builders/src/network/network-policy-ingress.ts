@@ -11,7 +11,6 @@ import { NetworkPolicyRule, type PolicyPeer } from './network-policy-rule.ts';
  * @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
  */
 export class NetworkPolicyIngress extends NetworkPolicyRule {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {
     from: 0,
     fromNamespaceSelector: 0,

@@ -30,7 +30,6 @@ type PolicyRuleObject = V1NetworkPolicyIngressRule & V1NetworkPolicyEgressRule;
 
 /** Base of the rules of one direction. */
 export abstract class NetworkPolicyRule extends Fluent<PolicyRuleObject> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { tcpPort: 0, udpPort: 0, sctpPort: 0, port: 0 };
 
   /** Which field holds the peers. */

@@ -23,7 +23,6 @@ import { selectorLimits } from '../limits/selector-limits.ts';
  * @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
  */
 export class NetworkPolicy extends NamespacedManifest<V1NetworkPolicy> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { podSelector: 0, allowIngress: 0, allowEgress: 0 };
 
   static readonly apiVersion = 'networking.k8s.io/v1';

@@ -43,7 +43,6 @@ class ServiceBuilder<M extends ServiceCalls = ServiceCalls> extends NamespacedMa
   static readonly plural = 'services';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { namedPort: 2, loadBalancerSourceRanges: 0 };
 
   constructor(name: string) {

@@ -46,7 +46,6 @@ export interface VolumeMountOptions {
 }
 
 class ContainerBuilder<M extends ContainerCalls = ContainerCalls> extends Fluent<V1Container, M> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {
     namedPort: 2,
     env: 2,

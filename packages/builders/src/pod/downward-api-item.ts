@@ -13,7 +13,6 @@ import { type Quantity, quantityText } from '../values/quantity.ts';
  * @see https://kubernetes.io/docs/concepts/workloads/pods/downward-api/
  */
 export class DownwardApiItem extends Fluent<V1DownwardAPIVolumeFile> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   private constructor(item: V1DownwardAPIVolumeFile) {

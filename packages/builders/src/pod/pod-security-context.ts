@@ -13,7 +13,6 @@ import { profileOf, type SecurityProfile, type SeLinux } from './security-contex
  * @see https://kubernetes.io/docs/tasks/configure-pod-container/security-context/
  */
 export class PodSecurityContext extends Fluent<V1PodSecurityContext> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { sysctl: 2 };
 
   constructor() {

@@ -24,7 +24,6 @@ export interface HttpProbeOptions {
  * @see https://kubernetes.io/docs/tasks/configure-pod-container/configure-liveness-readiness-startup-probes/
  */
 export class Probe extends Fluent<V1Probe> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   private constructor(action: Partial<V1Probe>) {

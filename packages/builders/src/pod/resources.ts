@@ -15,7 +15,6 @@ import { type Quantity, quantityText } from '../values/quantity.ts';
  * @see https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
  */
 export class Resources extends Fluent<V1ResourceRequirements> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { request: 2, limit: 2 };
 
   constructor() {

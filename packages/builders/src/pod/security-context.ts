@@ -30,7 +30,6 @@ export function profileOf(
  * @see https://kubernetes.io/docs/tasks/configure-pod-container/security-context/
  */
 export class SecurityContext extends Fluent<V1SecurityContext> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor() {

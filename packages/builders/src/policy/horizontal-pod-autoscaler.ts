@@ -26,7 +26,6 @@ class HorizontalPodAutoscalerBuilder<
   static readonly plural = 'horizontalpodautoscalers';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {

@@ -41,7 +41,6 @@ const ascending = ['min', 'defaultRequest', 'default', 'max'] as const;
  * @see https://kubernetes.io/docs/concepts/policy/limit-range/
  */
 export class LimitRange extends NamespacedManifest<V1LimitRange> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'v1';

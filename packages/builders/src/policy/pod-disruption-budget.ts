@@ -23,7 +23,6 @@ export type PodCount = number | `${number}%`;
  * @see https://kubernetes.io/docs/tasks/run-application/configure-pdb/
  */
 export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudget> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'policy/v1';

@@ -24,7 +24,6 @@ const standardResources = [
  * @see https://kubernetes.io/docs/concepts/policy/resource-quotas/
  */
 export class ResourceQuota extends NamespacedManifest<V1ResourceQuota> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'v1';

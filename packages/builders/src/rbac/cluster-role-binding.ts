@@ -22,7 +22,6 @@ class ClusterRoleBindingBuilder<M extends ClusterRoleBindingCalls = ClusterRoleB
   static readonly plural = 'clusterrolebindings';
   static readonly namespaced = false;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, role?: Named) {

@@ -21,7 +21,6 @@ import { labelLimits } from '../limits/selector-limits.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/
  */
 export class ClusterRole extends ClusterManifest<V1ClusterRole> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'rbac.authorization.k8s.io/v1';

@@ -19,7 +19,6 @@ class RoleBindingBuilder<M extends RoleBindingCalls = RoleBindingCalls> extends 
   static readonly plural = 'rolebindings';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, role?: Named) {

@@ -17,7 +17,6 @@ import type { PolicyRule } from './policy-rule.ts';
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/
  */
 export class Role extends NamespacedManifest<V1Role> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'rbac.authorization.k8s.io/v1';

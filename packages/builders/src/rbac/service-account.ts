@@ -15,7 +15,6 @@ import { nameOf, type Named, NamespacedManifest } from '../manifest.ts';
  * @see https://kubernetes.io/docs/concepts/security/service-accounts/
  */
 export class ServiceAccount extends NamespacedManifest<V1ServiceAccount> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'v1';

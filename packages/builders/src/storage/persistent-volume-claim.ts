@@ -24,7 +24,6 @@ class PersistentVolumeClaimBuilder<
   static readonly plural = 'persistentvolumeclaims';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, storage?: string | number) {

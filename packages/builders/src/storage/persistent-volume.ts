@@ -27,7 +27,6 @@ const settings = new Set(
  * @see https://kubernetes.io/docs/concepts/storage/persistent-volumes/
  */
 export class PersistentVolume extends ClusterManifest<V1PersistentVolume> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   static readonly apiVersion = 'v1';

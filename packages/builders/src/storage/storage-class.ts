@@ -17,7 +17,6 @@ class StorageClassBuilder<M extends StorageClassCalls = StorageClassCalls> exten
   static readonly plural = 'storageclasses';
   static readonly namespaced = false;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { parameter: 2 };
 
   constructor(name: string) {

@@ -21,7 +21,6 @@ class CronJobBuilder<M extends CronJobCalls = CronJobCalls> extends JobWorkload<
   static readonly plural = 'cronjobs';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, schedule?: string) {

@@ -29,7 +29,6 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
   static readonly plural = 'daemonsets';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {

@@ -28,7 +28,6 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
   static readonly plural = 'deployments';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { rollingUpdate: 0 };
 
   constructor(name: string) {

@@ -12,7 +12,6 @@ import { PodWorkload } from './pod-workload.ts';
 
 /** Base of builders whose kind holds the spec of a job. */
 export abstract class JobWorkload<T extends KubeObject, M extends string> extends PodWorkload<T, M> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   /** Failures after which the job counts as failed. @default 6 */

@@ -17,7 +17,6 @@ class JobBuilder<M extends JobCalls = JobCalls> extends JobWorkload<V1Job, M> {
   static readonly plural = 'jobs';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {

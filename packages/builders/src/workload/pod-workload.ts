@@ -62,7 +62,6 @@ type Template = { metadata?: V1PodTemplateSpec['metadata']; spec?: Partial<V1Pod
 
 /** Base of builders whose kind holds a pod template; `M` as in `Fluent`. */
 export abstract class PodWorkload<T extends KubeObject, M extends string> extends NamespacedManifest<T, M> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = { nodeSelector: 2, hostAlias: 2, restricted: 0 };
 
   /** Adds an init container. Init containers run to completion, one after another, before the containers start. */

@@ -15,7 +15,6 @@ class PodBuilder<M extends PodCalls = PodCalls> extends PodWorkload<V1Pod, M> {
   static readonly plural = 'pods';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string) {

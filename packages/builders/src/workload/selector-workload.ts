@@ -38,7 +38,6 @@ const contentAnnotation = 'checksum/config';
 
 /** Base of builders of kinds with a selector. */
 export abstract class SelectorWorkload<T extends SelectorObject, M extends string> extends PodWorkload<T, M> {
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   /** The pod selector. The pods get its labels. Immutable. @default {app: name} */

@@ -30,7 +30,6 @@ class StatefulSetBuilder<M extends StatefulSetCalls = StatefulSetCalls> extends 
   static readonly plural = 'statefulsets';
   static readonly namespaced = true;
 
-  // `guardCalls` wraps the methods of this class: `undefined` makes a call a no-op, `null` throws.
   protected static override readonly guardedCalls: GuardedCalls = {};
 
   constructor(name: string, service?: Named) {
