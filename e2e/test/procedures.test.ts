@@ -69,7 +69,7 @@ describe.concurrent('the commands of the manual', () => {
     await t.paste(deploying('| kubectl apply'));
     await t.paste(createShop);
     await t.configure({ name: 'store' });
-    await t.paste(deploying('old-name'));
+    await t.paste(procedure('how-to/rename.md', 'old-name', names));
     expect(await t.paste(workloads)).toBe('deployment.apps/store\n');
     await t.paste(deploying('kubectl delete webapps'));
     expect(await t.paste(workloads)).toBe('');
@@ -81,7 +81,7 @@ describe.concurrent('the commands of the manual', () => {
     const apply = deploying('| kubectl apply');
     await t.paste(apply);
     await t.configure({ env: { ELECTION: 'raft' } });
-    const stop = deploying('--cascade=foreground');
+    const stop = procedure('how-to/helm.md', '--cascade=foreground', names);
     expect(await adviceOf(t.paste('npx k8sop plan --target staging'))).toBe(`${stop.trim()} --context k8sop`);
     await t.paste(`${stop}${apply}`);
 
@@ -117,7 +117,7 @@ describe.concurrent('the commands of the manual', () => {
     await using t = await openProject();
     await t.paste('npx k8sop manifests --helm chart; helm install shop chart --namespace shop --create-namespace');
     await t.paste('helm uninstall shop --namespace shop');
-    await t.paste(deploying('--take-ownership'));
+    await t.paste(procedure('how-to/helm.md', '--take-ownership', names));
     expect(await t.paste('kubectl rollout status deployment shop --namespace rescue')).toContain('rolled out');
   });
 

@@ -1,4 +1,4 @@
-/** The manifests that `docs/how-to/from-rust.md` gives to users who write their own. */
+/** The manifests that `docs/how-to/raft-manifests.md` gives to users who write their own. */
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
@@ -10,7 +10,7 @@ import { Traffic } from '../traffic.ts';
 
 /** The page's YAML, with this install's names, kinds, image and variables. */
 async function manifestsOfPage({ name, env, build }: Install): Promise<string> {
-  const page = await readFile(new URL('../../../docs/how-to/from-rust.md', import.meta.url), 'utf8');
+  const page = await readFile(new URL('../../../docs/how-to/raft-manifests.md', import.meta.url), 'utf8');
   const { code } = codeBlocks(page).find(({ language }) => language === 'yaml') ?? assert.fail('the page has no YAML');
   const variables = Object.entries(env).map(([key, value]) => `\n            - { name: ${key}, value: '${value}' }`);
   return withLowCpuRequest(code)

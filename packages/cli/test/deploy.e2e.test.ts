@@ -173,10 +173,10 @@ describe.concurrent('k8sop deploy', () => {
     expect(out + err).not.toContain('hunter2');
   });
 
-  it("installs, updates and uninstalls with the permissions of the guide's CI job, and loads the module with a Secret", async () => {
+  it("installs, updates and uninstalls with the permissions of the manual's CI job, and loads the module with a Secret", async () => {
     const tokens = { first: { name: 'admin', groups: ['system:masters'] }, second: { name: 'ci' } };
     await using t = await startCluster({ auth: 'rbac', tokens }, 'ci');
-    const guide = await readFile(join(import.meta.dirname, '../../../docs/guide/deploying.md'), 'utf8');
+    const guide = await readFile(join(import.meta.dirname, '../../../docs/how-to/deploy-from-ci.md'), 'utf8');
     const role = String(/^apiVersion: rbac[^`]*/m.exec(guide));
     const adapted = `${role.replace('[example.com]', '[shop.example.com]')}  - { apiGroups: [''], resources: [secrets], verbs: [get, list] }\n`;
     await t.kubectl.run(['apply', '-f', '-'], adapted);

@@ -1,4 +1,4 @@
-/** The allow-list of a plan. A creation or change that it lacks is `unknown`. docs/guide/before-an-upgrade.md shows the same table. */
+/** The allow-list of a plan. A creation or change that it lacks is `unknown`. docs/reference/plan.md shows the same table. */
 import { RuntimeError } from '@k8sop/runtime';
 import { groupKind } from '../identity.ts';
 import type { FieldChange, PlanSubject } from '../plan.ts';
