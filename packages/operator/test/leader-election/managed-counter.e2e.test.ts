@@ -1,16 +1,20 @@
 /** Follows `docs/how-to/replicate-a-service.md`, with its program as three processes. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { backupDataDirectory, restoreDataDirectory } from '@k8sop/raft-level';
+import { promisify } from 'node:util';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeArguments } from '../../../../e2e/harness/package-sources.ts';
 import { freePorts } from '../../../raft-grpc/test/free-ports.ts';
 import { corruptLog } from './corrupt-log.ts';
 
-const program = join(import.meta.dirname, '../fixtures/managed-counter.ts');
+const argumentsFor = (program: string): string[] => [
+  ...nodeArguments,
+  join(import.meta.dirname, '../fixtures', program),
+];
+const run = promisify(execFile);
 const ordinals = [0, 1, 2];
 const waitMs = 60_000;
 
@@ -38,7 +42,7 @@ class Counters {
         DATA_DIR: this.dataDir(ordinal),
         HTTP_PORT: `${this.#ports[3 + ordinal]}`,
       };
-      const child = spawn(process.execPath, [...nodeArguments, program], { env });
+      const child = spawn(process.execPath, argumentsFor('managed-counter.ts'), { env });
       child.stderr.on('data', (chunk: Buffer) => (this.stderr += chunk.toString()));
       this.#processes.set(ordinal, child);
     }
@@ -97,10 +101,9 @@ it('the counter keeps its writes through a crash, a corrupt disk, scaling and a 
   await untilVoters(counters, 0, 1, 2);
 
   await counters.kill('SIGTERM', 0, 1, 2);
-  const file = join(folder, 'counter.backup');
-  await backupDataDirectory({ directory: counters.dataDir(2), file });
+  await run(process.execPath, argumentsFor('managed-counter-backup.ts'), { cwd: folder });
   for (const ordinal of ordinals) await rename(counters.dataDir(ordinal), `${counters.dataDir(ordinal)}.old`);
-  await restoreDataDirectory({ file, directory: counters.dataDir(0), id: 1 });
+  await run(process.execPath, argumentsFor('managed-counter-restore.ts'), { cwd: folder });
   counters.start(0, 1, 2);
   await untilVoters(counters, 0, 1, 2);
   expect(await counters.request('GET', '/count')).toBe(count);
