@@ -127,3 +127,12 @@ it.each([{ contacts: [0] }, { contacts: [1], initialMembers: [1, 1] }])('rejects
   const driver = await world.startDriver(1);
   await expect(driver.enter(options)).rejects.toMatchObject({ code: 'RAFT_INVALID_OPTION' });
 });
+
+it("names a duplicate id as a possible cause while the others' leader has this node's id", async () => {
+  await using world = await DiskWorld.withCluster();
+  const { id } = world.leader.status();
+  await world.wipe(id);
+  await world.start(id);
+  await world.run(1);
+  expect(world.node(id).waits).toEqual([expect.stringContaining('stop this node, or give it an id of its own')]);
+});
