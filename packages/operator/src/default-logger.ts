@@ -61,7 +61,21 @@ function errorOf(error: unknown): unknown {
   const fields = serializers.err(error as Error);
   const { message, cause } = Object(error) as Error;
   if (cause instanceof Error) return message.includes(cause.message) ? { ...fields, message } : fields;
-  return cause === undefined ? fields : { ...fields, cause }; // pino drops a cause that is no Error
+  return typeof cause === 'object' && cause !== null ? { ...fields, cause: diagnosisOf(cause) } : fields;
+}
+
+const diagnosisStrings = new Set(['code', 'status', 'statusText', 'reason', 'error', 'message', 'name', 'type']);
+
+/** pino drops a cause that is no Error. Such a cause is often the request itself, so its other strings, such as a body, are only named. */
+function diagnosisOf({ omitted, ...cause }: { readonly omitted?: unknown }): object {
+  const shown: Record<string, unknown> = {};
+  const others = typeof omitted === 'string' ? [omitted] : [];
+  for (const [name, value] of Object.entries(cause)) {
+    const isDiagnosis = typeof value === 'string' ? diagnosisStrings.has(name) : typeof value !== 'object';
+    if (isDiagnosis) shown[name] = value;
+    else others.push(name);
+  }
+  return others.length === 0 ? shown : { ...shown, omitted: others.join(', ') };
 }
 
 /** For values that `JSON.stringify` rejects, such as circular references. */

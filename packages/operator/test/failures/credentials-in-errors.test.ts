@@ -12,7 +12,7 @@ import { request } from 'undici';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openDefaultLogger } from '../../src/default-logger.ts';
 import { CapturedLog } from '../running-operator.ts';
-import { testOperator } from '../test-operator.ts';
+import { checkRecovery, checkSpecs, testOperator } from '../test-operator.ts';
 
 const status = Type.Object({ conditions: Type.Optional(Conditions()) });
 const Account = customResource({ group: 'example.com', version: 'v1', kind: 'Account', spec: Type.Object({}), status });
@@ -74,9 +74,23 @@ it('passes the original error to a hand-written logger', async () => {
   expect((await log.logged((line) => 'err' in line))['err']).toBe(error);
 });
 
-it('logs the scalars of a plain cause, and names the rest', () => {
-  const { err } = JSON.parse(defaultLineOf(new Error('rejected', { cause: { status: 409, headers } })));
-  expect(err.cause).toEqual({ status: 409, omitted: 'headers' });
+it('logs the diagnosis of a plain cause, and names the rest', () => {
+  const { err } = JSON.parse(
+    defaultLineOf(new Error('rejected', { cause: { status: 409, code: 'TAKEN', body: secret, headers } })),
+  );
+  expect(err.cause).toEqual({ status: 409, code: 'TAKEN', omitted: 'headers, body' });
+});
+
+it("keeps the credentials of a handler's error out of a failed check", async () => {
+  const error = Object.assign(new TypeError('no such user'), { headers });
+  const operator = new Operator(Account).reconcile(() => Promise.reject(error));
+  const failures = await Promise.allSettled([
+    checkSpecs(operator, account('ann')),
+    checkRecovery(operator, async (t) => void (await t.apply(account('ann')))),
+  ]);
+  const failure = { reason: { cause: { message: 'no such user' } } };
+  expect(failures).toMatchObject([failure, failure]);
+  expect(inspect(failures, { depth: null })).not.toContain(secret);
 });
 
 function defaultLineOf(error: unknown): string {

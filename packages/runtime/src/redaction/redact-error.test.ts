@@ -117,6 +117,6 @@ it('lets a serializer assign an omitted field, and leaves the original unchanged
   expect(original).toMatchObject({ config });
 });
 
-it.each(['clientSecret', 'secretAccessKey', 'private_key'])('omits the string %s', (name) => {
+it.each(['clientSecret', 'secretAccessKey', 'private_key', 'x-api-key'])('omits the string %s', (name) => {
   expect(printed(redactError(failure({ [name]: 'hunter2' })))).not.toContain('hunter2');
 });

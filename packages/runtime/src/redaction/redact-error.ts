@@ -9,7 +9,7 @@ import { maskUrls } from './mask-urls.ts';
 const standardMembers = ['message', 'stack', 'cause', 'errors', 'toJSON'];
 /** The strings in which Node and SQL clients repeat their input. */
 const inputFields = new Set(['input', 'cmd', 'stdout', 'sql', 'query', 'where', 'internalQuery']);
-const credentialField = /(?:password|token|authorization|(?:api|access|private|secret)_?key|client_?secret)$/i;
+const credentialField = /(?:password|token|authorization|(?:api|access|private|secret)[_-]?key|client[_-]?secret)$/i;
 /** The structured fields of k8sop's own errors. Authors can use them, too. */
 const keptFields = new Set(['details', 'problems']);
 /** These fields describe the failure, even if they hold no Error. The AWS SDK has its status code in `$metadata`. */
