@@ -11,8 +11,9 @@ import { pino } from 'pino';
 import { request } from 'undici';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openDefaultLogger } from '../../src/default-logger.ts';
+import { checkRecovery, checkSpecs } from '../../src/testing/index.ts';
 import { CapturedLog } from '../running-operator.ts';
-import { checkRecovery, checkSpecs, testOperator } from '../test-operator.ts';
+import { testOperator } from '../test-operator.ts';
 
 const status = Type.Object({ conditions: Type.Optional(Conditions()) });
 const Account = customResource({ group: 'example.com', version: 'v1', kind: 'Account', spec: Type.Object({}), status });
