@@ -11,7 +11,9 @@ export function errorCopy(original: Error, fields: PropertyDescriptorMap): Error
     if (name === 'cause' || name === 'errors') continue;
     Object.defineProperty(copy, name, {
       get: () => memberOf(original, name),
-      set: (value) => Object.defineProperty(copy, name, { value, enumerable: true, writable: true }),
+      set(value) {
+        Object.defineProperty(copy, name, { value, enumerable: true, writable: true });
+      },
       configurable: true,
     });
   }
