@@ -1,4 +1,4 @@
-import { seededRandom } from '@k8sop/runtime';
+import { redactError, seededRandom } from '@k8sop/runtime';
 import { expect, it, vi } from 'vitest';
 import { SecretMask } from './secret-mask.ts';
 
@@ -86,4 +86,15 @@ it('masks the rest of a URL whose password an error has lost', () => {
   const mask = new SecretMask();
   mask.addValue(btoa('postgres://app:hunter2@db/shop'));
   expect(mask.text('cannot reach postgres://app:***@db/shop')).toBe('cannot reach ***');
+});
+
+it.each([
+  ['/login?password=', 'x7&Kq92mfLw', '&page=2'],
+  ['Server=db;Password=', 'x7 Kq92mfLw', ''],
+  ['Server=db;Password=', "x7'Kq92mfLw", ';Database=shop'],
+  ['postgres://app:', 'x7@a.b/Kq92mfLw', '@db/shop'],
+])('masks what the redaction of an error leaves of a value after %s', (before, value, after) => {
+  const mask = new SecretMask();
+  mask.addValue(btoa(value));
+  expect(mask.text(redactError(new Error(before + value + after)).message)).toBe(`${before}***${after}`);
 });

@@ -164,7 +164,15 @@ function formsOf(base64: string): readonly string[] {
   });
   // `URL` leaves a `%` as it is, so decoding also changes what looks like an escape in the value itself.
   const decoded = decoders.map(([escape, decode]) => plain.replaceAll(escape, decode));
-  // An error's message quotes a URL without its password, and the rest of that URL is secret, too.
-  const redacted = forms.map((form) => String(redactError(form)));
+  const redacted = forms.flatMap(redactedForms);
   return [...forms, ...redacted, ...decoded, ...embedded.filter((form) => form.length >= anywhereFrom)];
+}
+
+/** What an error's message keeps of a value that is a URL, a parameter or a password. That rest is secret, too. */
+function redactedForms(value: string): readonly string[] {
+  const between = (before: string, after: string): string => {
+    const text = String(redactError(before + value + after));
+    return text.slice(before.length, text.length - after.length);
+  };
+  return [between('', ''), between('?token=', ''), between('db://user:', '@host')];
 }
