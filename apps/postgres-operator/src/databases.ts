@@ -59,7 +59,7 @@ export function databases(sql: Sql, installation: string | undefined) {
     const { mark, role, database, isForeign } = await find(ctx);
     if (isForeign) {
       await ctx.setCondition(Condition.ready(false, 'NameTaken'));
-      throw new Error(`the database or role ${name} exists, and is in use elsewhere; use another spec.name`);
+      throw new Error(`the database or role ${name} is in use elsewhere; create an object with another spec.name`);
     }
     // CREATE DATABASE cannot share a transaction with a comment, so its owner carries the mark.
     const comment = `comment on role ${id(name)} is ${literal(mark)}`;
