@@ -100,14 +100,16 @@ describe('the scope of an operator', () => {
   });
 });
 
-describe('a second .selector()', () => {
-  it('gets a warning exactly if it drops a label, also after strict()', async () => {
+describe('a second selector', () => {
+  const methods = ['selector', 'namespaceSelector'] as const;
+
+  it.each(methods)('of .%s() gets a warning exactly if it drops a label, also after strict()', async (method) => {
     const calls = fc.array(fc.subarray(['a', 'b', 'c'], { minLength: 1 }), { minLength: 1, maxLength: 3 });
     const property = fc.asyncProperty(calls, async (keysByCall) => {
       const warnings = captureWarnings();
       strict();
       const selectors = keysByCall.map((keys, index) => keys.map((key) => `${key} in (x,${index})`).join());
-      await selectors.reduce((one, labels) => one.selector(labels), sites()).manifests();
+      await selectors.reduce((one, labels) => one[method](labels), sites()).manifests();
       const dropped = keysByCall.flat().filter((key) => !keysByCall.at(-1)?.includes(key));
       expect(warnings).toEqual(dropped.slice(0, 1).map((key) => expect.stringContaining(`excludes (${key})`)));
     });
