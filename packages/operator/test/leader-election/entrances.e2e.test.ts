@@ -38,7 +38,7 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
     expect(await cluster.node(0).view()).toMatchObject({ leader: null, voters: 0 });
   });
 
-  it.each(all)('replicated-first-write: $name keeps the first write without the first leader', async (entrance) => {
+  it.each(all)('$name keeps the first write without the first leader', async (entrance) => {
     await using cluster = await EnteredCluster.start(entrance, 3);
     const leader = await cluster.write('paid');
     expect(await cluster.node(leader).view()).toMatchObject({ voters: 3 });

@@ -52,7 +52,7 @@ async function newCluster() {
   return { driver, facts, problems, stopping, run, change, write, applied };
 }
 
-describe('replicated-first-write: the first writes of a new cluster', () => {
+describe('the first writes of a new cluster (invariant `replicated-first-write`)', () => {
   it('wait for the other voters, and keep their order and bytes', async () => {
     const { problems, run, change, write, applied } = await newCluster();
     const buffer = Buffer.alloc(1);
