@@ -88,7 +88,7 @@ describe.concurrent('the commands of the manual', () => {
     await t.paste('kubectl config set-context --current --namespace shop; kubectl rollout status sts shop');
     t.api.simulate({ image: 'shop:2' }, { pullFails: true });
     await t.paste(apply.replace(/--image \S+/, '--image shop:2'));
-    await t.paste(`${apply}${operating('kubectl delete pod my-operator-2')}; kubectl rollout status sts shop`);
+    await t.paste(`${apply}${operating('kubectl delete pod my-operator-2')}kubectl rollout status sts shop`);
 
     await t.paste('kubectl scale statefulset shop --replicas 5');
     await t.configure({ env: { ELECTION: 'raft' }, replicas: 5 });

@@ -237,7 +237,8 @@ describe('the installed package k8sop', () => {
     });
   });
 
-  const samples = readdirSync(join(checkout, 'apps')).filter((sample) => sample !== 'webapp-operator');
+  const testedElsewhere = ['webapp-operator', 'postgres-operator']; // the default, and an app that people copy
+  const samples = readdirSync(join(checkout, 'apps')).filter((sample) => !testedElsewhere.includes(sample));
   it.each([...samples.map((sample) => ['--sample', sample]), ['--crd', join(checkout, 'e2e/takeover/crd.yaml')]])(
     'k8sop new %s %s writes a project that installs, compiles and passes its tests',
     { timeout: 300_000 },
