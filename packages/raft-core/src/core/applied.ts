@@ -45,5 +45,7 @@ function applyEntry(state: RaftState, index: LogIndex): void {
     trace(state, { type: 'timing', index, timing });
     // The lease and the vote promises rest on the earlier timeout, which may be shorter than the new heartbeat interval.
     if (isLeading(state)) sendHeartbeats(state);
+  } else if (type === 'empty' && log.termAt(index) === log.termAt(index - 1)) {
+    state.appliedConfirmationIndex = index;
   }
 }

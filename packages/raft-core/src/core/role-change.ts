@@ -50,7 +50,8 @@ export function becomeLeader(state: RaftState): void {
   state.leaderSeenMs = state.nowMs;
   state.backoffFactor = 1;
   const { commit, log } = state;
-  const leading = createLeading(log.lastIndex + 1, log.sizeBytes(commit + 1, log.lastIndex));
+  const uncommittedBytes = log.sizeBytes(commit + 1, log.lastIndex);
+  const leading = createLeading(log.lastIndex + 1, uncommittedBytes, state.appliedConfirmationIndex);
   const leader: LeaderState = Object.assign(state, { leading });
   createProgress(leader);
   beginRound(leader);

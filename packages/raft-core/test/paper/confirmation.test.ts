@@ -13,6 +13,14 @@ function promoting(): ScriptedCluster {
   return script;
 }
 
+/** The promotion is committed, and node 1 has restarted before any follower received its confirmation. */
+function unconfirmed(): ScriptedCluster {
+  const script = promoting();
+  runWithout(script, appendsBeyond(script.status(1).lastIndex), 10);
+  script.restart(1);
+  return script;
+}
+
 describe('the confirmation of a configuration', () => {
   it('lets the two followers elect a leader after a power cut', () => {
     const script = promoting();
@@ -36,22 +44,48 @@ describe('the confirmation of a configuration', () => {
     expect(script.status(1).lastIndex).toBe(2);
   });
 
-  it('is appended once by each new leader', () => {
-    const script = promoting();
-    script.settle();
-    const { lastIndex } = script.status(1);
-    script.restart(1);
-    script.run(100);
+  it('is appended once by a new leader whose predecessor died first', () => {
+    const script = unconfirmed();
+    const { lastIndex } = script.status(2);
+    runWithout(script, touching(1), 100);
     expect(script.status(script.leader).lastIndex).toBe(lastIndex + 2);
   });
 
   it('is not appended by a new leader before its first entry is applied', () => {
-    const script = promoting();
-    script.settle();
-    const { lastIndex } = script.status(1);
-    script.restart(1);
-    runWithout(script, appendsBeyond(lastIndex), 100);
+    const script = unconfirmed();
+    const { lastIndex } = script.status(2);
+    runWithout(script, (message) => touching(1)(message) || appendsBeyond(lastIndex)(message), 40);
     expect(script.status(script.leader).lastIndex).toBe(lastIndex + 1);
+  });
+
+  it('is appended by a leader that has applied only the first entry of an earlier term', () => {
+    const script = unconfirmed();
+    const { lastIndex } = script.status(2);
+    runWithout(script, (message) => touching(1)(message) || appendsBeyond(lastIndex + 1)(message), 40);
+    const second = script.leader;
+    script.restart(second);
+    runWithout(script, touching(second), 100);
+    expect(script.status(script.leader).lastIndex).toBe(lastIndex + 3);
+  });
+
+  it('is not repeated by a new leader that has applied it', () => {
+    const script = promoting();
+    script.run(10);
+    const { lastIndex } = script.status(1);
+    script.transfer(1, 2);
+    script.run(40);
+    expect(script.status(2)).toMatchObject({ role: 'leader', lastIndex: lastIndex + 1 });
+    expect(script.node(2).core.isConfigurationKnown()).toBe(true);
+  });
+
+  it('counts for a new leader only once the first entry of its term is committed', () => {
+    const script = promoting();
+    script.run(10);
+    const { lastIndex } = script.status(1);
+    script.transfer(1, 2);
+    runWithout(script, appendsBeyond(lastIndex), 40);
+    expect(script.leader).toBe(2);
+    expect(script.node(2).core.isConfigurationKnown()).toBe(false);
   });
 });
 

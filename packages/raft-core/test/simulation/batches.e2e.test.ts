@@ -9,8 +9,8 @@ const maxUnknownShare = 0.01;
 const settle = (): Promise<void> => setImmediate();
 
 it.for([
-  { layer: 'core', first: 43, count: 40, ticks: 5000, run: runSimulation, flag: '' },
-  { layer: 'driver', first: 360, count: 45, ticks: 3000, run: runDriverSimulation, flag: ' --driver' },
+  { layer: 'core', first: 117, count: 40, ticks: 5000, run: runSimulation, flag: '' },
+  { layer: 'driver', first: 405, count: 45, ticks: 3000, run: runDriverSimulation, flag: ' --driver' },
 ] as const)(
   'the $layer breaks no rule in $count runs that cover every fault and situation',
   { timeout: 300_000 },
