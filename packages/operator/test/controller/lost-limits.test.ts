@@ -25,7 +25,7 @@ import {
   Type,
 } from '@k8sop/operator';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { captureWarnings } from '../../../builders/test/process-warnings.ts';
 import { CapturedLog } from '../running-operator.ts';
 import { testOperator } from '../test-operator.ts';
@@ -316,6 +316,18 @@ describe('testOperator', () => {
       await t.until(Deployment, 'a');
     }
     expect(warnings).toEqual(expected);
+  });
+
+  it('stops its API server even if the warning throws', async () => {
+    captureWarnings();
+    const t = await testOperator(deploying, { rights: missing });
+    await t.apply(site());
+    await t.until(Deployment, 'a');
+    vi.mocked(process.emitWarning).mockImplementationOnce(() => {
+      throw new Error('no warnings');
+    });
+    await expect(t[Symbol.asyncDispose]()).rejects.toThrow('no warnings');
+    await expect(fetch(t.api.url)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
   });
 
   const writing = (first: (ctx: HandlerContext<typeof Site>) => unknown = nothing) =>
