@@ -21,6 +21,11 @@ function unconfirmed(): ScriptedCluster {
   return script;
 }
 
+/** The others elect a leader without node 1, and receive no entry after `lastIndex`. */
+function failOver(script: ScriptedCluster, lastIndex: number): void {
+  runWithout(script, (message) => touching(1)(message) || appendsBeyond(lastIndex)(message), 40);
+}
+
 describe('the confirmation of a configuration', () => {
   it('lets the two followers elect a leader after a power cut', () => {
     const script = promoting();
@@ -54,14 +59,14 @@ describe('the confirmation of a configuration', () => {
   it('is not appended by a new leader before its first entry is applied', () => {
     const script = unconfirmed();
     const { lastIndex } = script.status(2);
-    runWithout(script, (message) => touching(1)(message) || appendsBeyond(lastIndex)(message), 40);
+    failOver(script, lastIndex);
     expect(script.status(script.leader).lastIndex).toBe(lastIndex + 1);
   });
 
   it('is appended by a leader that has applied only the first entry of an earlier term', () => {
     const script = unconfirmed();
     const { lastIndex } = script.status(2);
-    runWithout(script, (message) => touching(1)(message) || appendsBeyond(lastIndex + 1)(message), 40);
+    failOver(script, lastIndex + 1);
     const second = script.leader;
     script.restart(second);
     runWithout(script, touching(second), 100);
