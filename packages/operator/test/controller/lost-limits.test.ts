@@ -323,7 +323,7 @@ describe('testOperator', () => {
     const t = await testOperator(deploying, { rights: missing });
     await t.apply(site());
     await t.until(Deployment, 'a');
-    vi.mocked(process.emitWarning).mockImplementationOnce(() => {
+    vi.spyOn(process, 'emitWarning').mockImplementationOnce(() => {
       throw new Error('no warnings');
     });
     await expect(t[Symbol.asyncDispose]()).rejects.toThrow('no warnings');
