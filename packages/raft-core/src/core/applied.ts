@@ -4,6 +4,7 @@ import { decodeTiming, entryTypeCode } from '../entry.ts';
 import type { LogIndex } from '../ids.ts';
 import { invariant } from '../invariant.ts';
 import { applyConfiguration } from './conf-change.ts';
+import { isConfirmation } from './implied-commit.ts';
 import { isLeading, setTiming, trace, type RaftState } from './raft-state.ts';
 import { sendHeartbeats } from './replication.ts';
 
@@ -45,7 +46,7 @@ function applyEntry(state: RaftState, index: LogIndex): void {
     trace(state, { type: 'timing', index, timing });
     // The lease and the vote promises rest on the earlier timeout, which may be shorter than the new heartbeat interval.
     if (isLeading(state)) sendHeartbeats(state);
-  } else if (type === 'empty' && log.termAt(index) === log.termAt(index - 1)) {
+  } else if (isConfirmation(type, log.termAt(index), log.termAt(index - 1))) {
     state.appliedConfirmationIndex = index;
   }
 }

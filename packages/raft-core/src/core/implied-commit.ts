@@ -4,8 +4,8 @@
  *
  * A confirmation is an empty entry that is not the first of its term. Never append such an entry for another purpose.
  */
-import type { Entry } from '../entry.ts';
-import type { LogIndex } from '../ids.ts';
+import type { Entry, EntryType } from '../entry.ts';
+import type { LogIndex, Term } from '../ids.ts';
 
 /**
  * The commit index that the log itself implies. A leader appends a configuration or a confirmation only after it has applied all earlier
@@ -18,11 +18,11 @@ export function impliedCommit(entries: readonly Entry[]): LogIndex {
   const indexes = entries.filter((entry) => entry.type === 'configuration').map((entry) => entry.index);
   const first = entries[0];
   const bootstrap = first?.index === 1 && first.term === 1 && first.type === 'configuration' ? 1 : 0;
-  const confirmation = entries.findLast((entry, position) => isConfirmation(entry, entries[position - 1]));
+  const confirmation = entries.findLast(({ type, term }, at) => isConfirmation(type, term, entries[at - 1]?.term));
   const isLastConfirmed = (confirmation?.index ?? 0) > (indexes.at(-1) ?? 0);
   return Math.max(bootstrap, indexes.at(isLastConfirmed ? -1 : -2) ?? 0);
 }
 
-function isConfirmation(entry: Entry, previous: Entry | undefined): boolean {
-  return entry.type === 'empty' && entry.term === previous?.term;
+export function isConfirmation(type: EntryType, term: Term | undefined, previousTerm: Term | undefined): boolean {
+  return type === 'empty' && term === previousTerm;
 }
