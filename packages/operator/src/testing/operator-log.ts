@@ -113,7 +113,7 @@ function describeReconcile({
 }
 
 /** The error's message, preceded by the stack frame in the author's own files that it comes from. */
-function withSourceLine({ message, stack = '' }: Error): string {
+export function withSourceLine({ message, stack = '' }: Error): string {
   const frame = stack.split('\n').find((line) => /^ +at /.test(line) && !/node_modules|node:/.test(line));
   return frame === undefined ? message : `${frame.trim()}: ${message}`;
 }
