@@ -99,6 +99,31 @@ describe('startup', () => {
     expect(await child.logged(strayOf('default/c'))).toBeDefined();
   }, 20_000);
 
+  it.each(['the module', 'the first reconcile'])(
+    'logs a forgotten request with its own object, on a socket that %s has opened',
+    async (opener) => {
+      await using child = startProgram('./shared-socket-main.ts', {
+        KUBECONFIG: cluster.kubeconfig,
+        OPENED_BY: opener,
+      });
+      for (const name of ['first', 'second', 'chained']) {
+        await cluster.create(paths.webapps, webApp(name));
+        expect(await child.logged(strayOf(`default/${name}`))).toMatchObject({ err: { message: `rejected ${name}` } });
+      }
+    },
+  );
+
+  it.each([
+    { to: 'Node, which exits', listener: '', code: 1 },
+    { to: "the program's own listener", listener: 'yes', code: 7 },
+  ])('leaves a rejection outside any reconcile to $to', async ({ listener, code }) => {
+    const env = { KUBECONFIG: cluster.kubeconfig, OPENED_BY: 'the module', OWN_LISTENER: listener };
+    await using child = startProgram('./shared-socket-main.ts', env);
+    await child.logged(({ msg }) => msg === 'controller leads');
+    child.signal('SIGUSR2');
+    expect(await child.ended()).toBe(code);
+  });
+
   it('delays only the controller whose kind the server cannot list', async () => {
     const broken = cluster.api.inject({ resource: 'widgets' }, { status: 500 });
     const Widget = { apiVersion: 'example.com/v1', kind: 'Widget', plural: 'widgets', namespaced: true };

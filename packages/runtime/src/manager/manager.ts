@@ -143,7 +143,6 @@ export class Manager {
     await using _informers = this.#ports.informers;
     using _lag = this.#lag;
     using _rejections = logUnhandledRejections({
-      source: process,
       logger: this.#ports.logger,
       isOurs: (run) => this.#controllers.some(({ controller }) => controller.spec.name === run.controller),
     });
