@@ -2,10 +2,18 @@
 import type { LogFields } from '../logger.ts';
 import { mapErrors } from './map-errors.ts';
 import { redactError } from './redact-error.ts';
+import { responseMessageOf } from './response-message.ts';
 
-/** `err` holds whatever was thrown, even if that is no Error. All other values stay as they are. */
+/**
+ * `err` holds whatever was thrown, even if that is no Error. All other values stay as they are. If an error has the response of an API,
+ * the line gains its `responseMessage`.
+ */
 export function redactFields(fields: LogFields): LogFields {
   const redacted = mapErrors(fields, redactError) as LogFields;
   const { err } = redacted;
-  return err === undefined || err instanceof Error ? redacted : { ...redacted, err: redactError(err) };
+  const line = err === undefined || err instanceof Error ? redacted : { ...redacted, err: redactError(err) };
+  const responseMessage = Object.values(fields)
+    .map((value) => responseMessageOf(value))
+    .find(Boolean);
+  return responseMessage === undefined ? line : { responseMessage, ...line };
 }

@@ -17,6 +17,12 @@ describe('asError', () => {
     expect(asError(thrown)).toBe(thrown);
   });
 
+  it('keeps the code of an object that inherits from Error, and omits its request', () => {
+    const fields = { message: 'down', code: 'ECONNREFUSED', config: { token: 'secret' } };
+    const error = asError(Object.assign(Object.create(Error.prototype), fields));
+    expect(JSON.stringify(error)).toBe('{"message":"down","code":"ECONNREFUSED","omitted":"config"}');
+  });
+
   it.each([
     { thrown: undefined, says: 'threw undefined,' },
     { thrown: null, says: 'threw null,' },

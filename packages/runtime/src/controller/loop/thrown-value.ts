@@ -3,12 +3,24 @@
  * counts or logs a failure can rely on a readable Error.
  */
 import { types } from 'node:util';
+import { redactError } from '../../redaction/redact-error.ts';
 
-/** `thrown` when it is an Error, otherwise a TypeError that describes what was thrown. Never throws. */
+/**
+ * `thrown` when it is an Error, otherwise a TypeError that describes what was thrown. An object that only inherits from Error, as those
+ * of some HTTP clients do, is redacted here, because an author's logger may not recognize it. Never throws.
+ */
 export function asError(thrown: unknown): Error {
-  return types.isNativeError(thrown)
-    ? thrown
-    : new TypeError(`the handler threw ${shown(thrown)}, which is not an Error`);
+  if (types.isNativeError(thrown)) return thrown;
+  if (inheritsFromError(thrown)) return redactError(thrown);
+  return new TypeError(`the handler threw ${shown(thrown)}, which is not an Error`);
+}
+
+function inheritsFromError(thrown: unknown): thrown is Error {
+  try {
+    return thrown instanceof Error;
+  } catch {
+    return false; // a proxy threw
+  }
 }
 
 /** The message of an error, whose getter may throw or return a non-string. */
