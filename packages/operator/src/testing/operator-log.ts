@@ -23,6 +23,8 @@ export class OperatorLog {
   readonly logger: Logger;
   /** Controllers that have logged their start. */
   leadingCount = 0;
+  /** Called with each line that has a warning's code. */
+  onCoded: ((code: `K8SOP_${string}`, line: string) => void) | undefined;
   #newest: readonly string[] = [];
   #reconciles: readonly ReconcileLine[] = [];
 
@@ -58,20 +60,23 @@ export class OperatorLog {
     this.#reconciles = [...this.#reconciles, fields as unknown as ReconcileLine].slice(-maxReconciles);
   }
 
+  #passOnCoded(msg: string, fields: LogFields | undefined): void {
+    const code = fields?.['code'];
+    if (typeof code !== 'string' || !code.startsWith('K8SOP_')) return;
+    this.onCoded?.(code as `K8SOP_${string}`, describeLine(msg, { ...fields, code: undefined }));
+  }
+
   #listen(next: Logger, context: LogFields): Logger {
     const keep = (msg: string, fields: LogFields = {}): void => {
       this.#keepReconcile(fields);
-      const passing = isReport(fields) ? ofOneReport : ofOneReconcile;
-      const lasting = Object.entries(redactFields({ ...context, ...fields })).filter(([name]) => !passing.has(name));
-      const details = JSON.stringify(Object.fromEntries(lasting), (_key, value: unknown) =>
-        value instanceof Error ? withSourceLine(value) : value,
-      );
-      const line = `${msg} ${details}`.slice(0, shownChars);
+      this.#passOnCoded(msg, fields);
+      const line = describeLine(msg, fields, context);
       this.#newest = [...this.#newest.filter((earlier) => earlier !== line), line].slice(-maxLines);
     };
     return {
       debug: (msg, fields) => {
         this.#keepReconcile(fields);
+        this.#passOnCoded(msg, fields);
         next.debug(msg, fields);
       },
       info: (msg, fields) => {
@@ -90,6 +95,15 @@ export class OperatorLog {
       child: (fields) => this.#listen(next.child(fields), { ...context, ...fields }),
     };
   }
+}
+
+function describeLine(msg: string, fields: LogFields, context: LogFields = {}): string {
+  const passing = isReport(fields) ? ofOneReport : ofOneReconcile;
+  const lasting = Object.entries(redactFields({ ...context, ...fields })).filter(([name]) => !passing.has(name));
+  const details = JSON.stringify(Object.fromEntries(lasting), (_key, value: unknown) =>
+    value instanceof Error ? withSourceLine(value) : value,
+  );
+  return `${msg} ${details}`.slice(0, shownChars);
 }
 
 /** A line of `ctx.log` may have fields of the same names, but it gets its `reconcileId` from its logger. */

@@ -4,6 +4,7 @@
  * are never sent back to the server.
  */
 import type { KubeObject, ManagedFieldsEntry, ObjectMeta } from '../object/kube-object.ts';
+import { markMissingData } from './missing-data.ts';
 import { shareOwnership } from './shared-managed-fields.ts';
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
@@ -27,7 +28,7 @@ export function project<T extends KubeObject>(object: T, projection: Projection)
   const metadata = projectMetadata(object.metadata, projection);
   const { apiVersion, kind } = object;
   const projected = projection.metadataOnly
-    ? ({ apiVersion, kind, metadata } as T)
+    ? markMissingData({ apiVersion, kind, metadata } as T)
     : metadata === object.metadata
       ? object
       : { ...object, metadata };

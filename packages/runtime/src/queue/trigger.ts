@@ -2,6 +2,7 @@
  * Why a key is in the queue. Passed to the author as `ctx.triggers`, so that a log line can show what triggered a
  * reconcile.
  */
+import type { KubeObject } from '../object/kube-object.ts';
 
 /** What put the key into the queue. */
 export type TriggerReason =
@@ -38,6 +39,11 @@ export function mergeTriggers(present: readonly Trigger[], added: readonly Trigg
     if (!merged.some((other) => sameTrigger(other, trigger))) merged = merged.concat(trigger); // as long as needed, unlike a spread: each object in the queue holds one
   }
   return merged;
+}
+
+/** Whether a change of this object is the trigger. */
+export function isEventOf(trigger: Trigger, { kind, metadata }: KubeObject): boolean {
+  return trigger.kind === kind && trigger.name === metadata.name && trigger.namespace === metadata.namespace;
 }
 
 function sameTrigger(a: Trigger, b: Trigger): boolean {

@@ -23,18 +23,13 @@ export function listIndexed<T extends KubeObject>(
   informer: Informer<T>,
   { name, value }: NonNullable<CachedListQuery['index']>,
   { namespace, labels = '' }: CachedListOptions,
-  controller: string,
+  controller: string | undefined,
 ): readonly T[] {
   const matches = parseLabelSelector(labels);
   return informer
     .byIndex(name, value, controller)
     .filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace)
     .filter(({ metadata }) => matches(metadata.labels ?? {}));
-}
-
-/** The declaration that caches the data of Secrets and ConfigMaps. */
-export function dataRemedy({ kind }: Pick<ResourceKind, 'kind'>): string {
-  return `.owns({ kind: ${kind}, metadataOnly: false }) or .watches(${kind}, map, { metadataOnly: false })`;
 }
 
 /**

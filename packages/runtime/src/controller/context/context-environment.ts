@@ -45,6 +45,8 @@ export interface ContextEnvironment {
   readonly sharedApplies: BoundedMap<string>;
   /** UIDs of deleted objects for which `onDelete` has completed, and which wait for their children. */
   readonly cleanedUp: Set<string>;
+  /** By child, the UID of the owner that has pruned it. */
+  readonly pruned: BoundedMap<string | undefined>;
   readonly orphans: OrphanDeletions;
   readonly triggerWatches: TriggerWatches;
   readonly discoveredKinds: DiscoveredKinds;

@@ -246,7 +246,7 @@ export interface Context<K = AnyKind> {
   now(): Date;
   /** The owner reference from a child to this object, for objects that `client` creates. `apply` sets it itself. */
   ownerReference(): OwnerReference;
-  /** Return this to wait for the next change; the same as `Action.awaitChange()`. In `.onDelete()` it means that the cleanup is done. */
+  /** Return this to wait for the next change, as `Action.awaitChange()` does. In `.onDelete()` it means that the cleanup is done, and the object goes. */
   done(): Action;
   /** Return this to requeue the object at `time`, for example on a schedule. If `time` has passed, the delay is one second. */
   requeueAt(time: Date): Action;

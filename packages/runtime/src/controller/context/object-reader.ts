@@ -9,6 +9,7 @@
 import { markExposed } from '../../cache/exposed-objects.ts';
 import type { Informer } from '../../cache/informer.ts';
 import type { InformerRegistry, InformerScope } from '../../cache/informer-registry.ts';
+import { dataRemedy } from '../../cache/missing-data.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { listLive } from '../../client/live-list.ts';
 import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
@@ -20,7 +21,7 @@ import { isOwnedBy } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, resourceName, type ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Advice } from '../diagnostics/advice.ts';
-import { dataRemedy, listIndexed } from './cached-objects.ts';
+import { listIndexed } from './cached-objects.ts';
 import type { AnyKind, ListOptions, ReadOptions } from './context.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
 import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';
@@ -95,8 +96,10 @@ export class ObjectReader {
     const selection = { ...scope, ...(labels === undefined ? {} : { labels }) };
     const isWanted = (object: T): boolean => ownerUid === undefined || isOwnedBy(object, ownerUid);
     const listIn = (cache: Informer<T>): readonly T[] => {
-      const by = index ?? (ownerUid === undefined ? undefined : { name: 'owner', value: ownerUid });
-      return by === undefined ? cache.list(selection) : listIndexed(cache, by, selection, spec.name).filter(isWanted);
+      if (index !== undefined) return listIndexed(cache, index, selection, spec.name).filter(isWanted);
+      if (ownerUid === undefined) return cache.list(selection);
+      // The built-in index has no controller. The author may have declared another one of its name.
+      return listIndexed(cache, { name: 'owner', value: ownerUid }, selection, undefined).filter(isWanted);
     };
     if (index !== undefined) return inServerOrder(this.#indexed(kind, scope, index.name).flatMap(listIn));
     const selecting = this.#selecting(kind, namespace, from).find((one) => one.labels === labels);
@@ -162,7 +165,7 @@ export class ObjectReader {
     metrics.liveRead(kind.kind);
     const isInGroups = includesKind(spec.ownedGroups, kind) || includesKind(spec.usedGroups, kind);
     const isIntended = isInGroups || spec.readsLive?.some((read) => isSameKind(read, kind)) === true;
-    // It cannot be watched at present, or is cached without its data: both have been logged.
+    // A kind that cannot be watched has been logged, and one without cached data is meant to be read live.
     if (found !== undefined || lacksData || isIntended) return undefined;
     const message = 'live read of a kind without informer; declare it with owns(), watches() or uses()';
     advice.give(`read ${kindId(kind)}`, message, kind);

@@ -1,5 +1,5 @@
 /** Warnings for the author of an operator: each topic is logged once, however often it applies. */
-import type { Logger } from '../../logger.ts';
+import type { LogFields, Logger } from '../../logger.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 
 export class Advice {
@@ -10,9 +10,15 @@ export class Advice {
     this.#logger = logger;
   }
 
-  give(topic: string, message: string, { kind, apiVersion }: Pick<ResourceKind, 'kind' | 'apiVersion'>): void {
+  /** `testOperator` repeats a warning with a `code` as a process warning. */
+  give(
+    topic: string,
+    message: string,
+    { kind, apiVersion }: Pick<ResourceKind, 'kind' | 'apiVersion'>,
+    fields?: LogFields & { readonly code: `K8SOP_${string}` },
+  ): void {
     if (!this.begins(topic)) return;
-    this.#logger.warn(message, { kind, apiVersion });
+    this.#logger.warn(message, { kind, apiVersion, ...fields });
   }
 
   /** Whether the topic comes up for the first time. */

@@ -16,6 +16,9 @@ export type Action =
     }
   | { readonly type: 'awaitChange' };
 
+/** The result of `ctx.done()`. Only its identity tells it from `Action.awaitChange()`. */
+export const done: Action = Object.freeze({ type: 'awaitChange' });
+
 /** Options of `Action.requeue()`. */
 export interface RequeueOptions {
   /** Without it the delay varies by ±10 %, so that objects created together do not stay in step. @default false */
@@ -26,7 +29,7 @@ export interface RequeueOptions {
 export const Action: {
   /** Reconcile again after `after`, or earlier when something changes. Accepts the value of a `Duration()` field. */
   requeue<D extends string>(after: Duration | GoDuration<D>, options?: RequeueOptions): Action;
-  /** Reconcile again when something changes, or at the resync after 10 hours (±10 %). */
+  /** Reconcile again when something changes, or at the resync after 10 hours (±10 %). In `.onDelete()` it does not wait: use `requeue`. */
   awaitChange(): Action;
 } = {
   requeue: (after, options) => ({

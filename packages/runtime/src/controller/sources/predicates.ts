@@ -4,9 +4,16 @@
 
 import { sameJson } from '@k8sop/builders/syntax';
 import type { Change } from '../../cache/informer.ts';
+import { lacksData, missingReadCount } from '../../cache/missing-data.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 
-/** A test of one change. A predicate that throws lets the change pass: an extra reconcile is cheaper than a missed one. */
+/** Marks a change for a declaration with `metadataOnly: true`. It shares its cached objects with those that only have the default. */
+const ignoresData = Symbol('ignoresData');
+
+/**
+ * A test of one change. A predicate that throws, or reads data that the cache lacks, lets the change pass: an extra reconcile is cheaper
+ * than a missed one.
+ */
 export class Predicate<T extends KubeObject = KubeObject> {
   readonly #test: (change: Change<T>) => boolean;
 
@@ -42,12 +49,14 @@ export class Predicate<T extends KubeObject = KubeObject> {
 
 /**
  * The default: creation, deletion, and updates of anything but status and server bookkeeping: spec (or the whole body
- * of kinds without one), labels, annotations, finalizers, the deletion timestamp.
+ * of kinds without one), labels, annotations, finalizers, the deletion timestamp. Each update of a Secret or ConfigMap that is cached
+ * without its data passes, unless the kind was declared with `metadataOnly: true`.
  */
 export const desiredStateChanged: Predicate = new Predicate((change) => {
   if (change.type !== 'updated') return true;
   const { object, previous } = change;
   if (object.metadata.generation !== previous.metadata.generation) return true;
+  if (lacksData(object) && !(ignoresData in change)) return true;
   const a = object.metadata;
   const b = previous.metadata;
   return (
@@ -61,6 +70,17 @@ export const desiredStateChanged: Predicate = new Predicate((change) => {
 
 /** Every change, status included. */
 export const anyChange: Predicate = new Predicate(() => true);
+
+/** Whether a change of an owned or watched kind passes the `where` of its declaration. */
+export function passesWhere(
+  { where, metadataOnly }: { readonly where?: Pick<Predicate, 'test'>; readonly metadataOnly?: boolean },
+  change: Change<KubeObject>,
+): boolean {
+  const given = metadataOnly === true ? { ...change, [ignoresData]: true } : change;
+  const readsBefore = missingReadCount();
+  const isRejected = where?.test(given) === false;
+  return !isRejected || missingReadCount() > readsBefore;
+}
 
 function bodyOf(object: KubeObject): object {
   const { metadata: _metadata, status: _status, ...body } = asJson(object);

@@ -1,0 +1,65 @@
+/** The indexes that an author declares with `.index()`. */
+import type { Informer } from '../../cache/informer.ts';
+import type { Logger } from '../../logger.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyTextOf } from '../../object/object-key.ts';
+import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ControllerSpec, IndexedKind } from '../controller-spec.ts';
+
+export class Indexes {
+  readonly #spec: ControllerSpec;
+  readonly #logger: Logger;
+  readonly #broken = new Set<string>();
+
+  constructor(spec: ControllerSpec, logger: Logger) {
+    this.#spec = spec;
+    this.#logger = logger;
+  }
+
+  /** Adds the indexes of the informer's kind. */
+  addTo(informer: Informer<KubeObject>): void {
+    // The informer with the data serves an index of data. The other one gets plain copies, which do not warn.
+    const isQuiet = informer.metadataOnly && this.#cachesData(informer.kind);
+    for (const index of this.#spec.indexes) {
+      if (!isSameKind(index.kind ?? this.#spec.kind, informer.kind)) continue;
+      informer.addIndex(
+        index.name,
+        (object) => this.#valuesOf(index, isQuiet ? { ...object } : object),
+        this.#spec.name,
+      );
+    }
+  }
+
+  warnOfRepeatedNames(): void {
+    const firsts = new Map<string, IndexedKind['values']>();
+    for (const { name, values, kind = this.#spec.kind } of this.#spec.indexes) {
+      const id = `${kindId(kind)} ${name}`;
+      if (!firsts.has(id)) firsts.set(id, values);
+      if (firsts.get(id) === values) continue;
+      const message = 'only the first .index() of a name counts; return all values from one function, or use two names';
+      this.#logger.warn(message, { code: 'K8SOP_REPEATED_INDEX', kind: kind.kind, index: name });
+    }
+  }
+
+  #cachesData(kind: ResourceKind): boolean {
+    const { owns, watches } = this.#spec;
+    const whole = [...owns, ...watches].filter(({ metadataOnly }) => metadataOnly === false);
+    return [this.#spec, ...whole].some((declared) => isSameKind(declared.kind, kind));
+  }
+
+  /** No value when the function throws, because otherwise the object could not be cached. */
+  #valuesOf({ name, values }: IndexedKind, object: KubeObject): readonly string[] {
+    try {
+      const found = values(object);
+      // The type admits a string, as an iterable of its characters.
+      return typeof found === 'string' && found !== '' ? [found] : [...found];
+    } catch (error) {
+      if (!this.#broken.has(name)) {
+        const fields = { index: name, key: keyTextOf(object), err: error };
+        this.#logger.error('an index function threw; the index lacks the object', fields);
+      }
+      this.#broken.add(name);
+      return [];
+    }
+  }
+}
