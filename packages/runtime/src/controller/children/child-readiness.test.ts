@@ -85,7 +85,15 @@ it.each([
   ],
   [
     child('StatefulSet', { replicas: 3, updateStrategy: { type: 'OnDelete' } }, { ...deployed, updatedReplicas: 0 }),
+    'True UpdatePending StatefulSet web has 3 of 3 pods available, and 0 up to date',
+  ],
+  [
+    child('StatefulSet', { replicas: 3, updateStrategy: { type: 'OnDelete' } }, deployed),
     'True RolledOut StatefulSet web has 3 of 3 pods available',
+  ],
+  [
+    child('DaemonSet', { updateStrategy: { type: 'OnDelete' } }, { ...onNodes, updatedNumberScheduled: 2 }),
+    'True UpdatePending DaemonSet web has 3 of 3 pods available, and 2 up to date',
   ],
   [child('DaemonSet', {}, onNodes), 'True RolledOut DaemonSet web has 3 of 3 pods available'],
   [

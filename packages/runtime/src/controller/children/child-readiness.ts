@@ -25,6 +25,8 @@ interface Progress {
   readonly available: number;
   /** Old ones and surplus ones included. */
   readonly all: number;
+  /** Whether an outdated pod stays until somebody deletes it. */
+  readonly isOnDelete: boolean;
 }
 
 /** The child behind a `Ready` condition that is false. */
@@ -151,7 +153,7 @@ function reportedReadiness(child: KubeObject, name: string): Readiness {
 function rolloutReadiness(
   child: KubeObject,
   name: string,
-  { wanted, toUpdate, updated, available, all }: Progress,
+  { wanted, toUpdate, updated, available, all, isOnDelete }: Progress,
 ): Readiness {
   const waiting = (message: string): Readiness => ({
     ready: false,
@@ -167,7 +169,11 @@ function rolloutReadiness(
   if (updated < toUpdate) return waiting(`has ${updated} of ${toUpdate} pods up to date`);
   if (available < wanted) return waiting(`has ${available} of ${wanted} pods available`);
   if (all > wanted) return waiting(`still has ${all} pods instead of ${wanted}`);
-  return { ready: true, reason: 'RolledOut', message: `${name} has ${wanted} of ${wanted} pods available` };
+  const message = `${name} has ${wanted} of ${wanted} pods available`;
+  // The workload stays ready, because an operator may wait for that before it deletes the next pod.
+  if (isOnDelete && updated < wanted)
+    return { ready: true, reason: 'UpdatePending', message: `${message}, and ${updated} up to date` };
+  return { ready: true, reason: 'RolledOut', message };
 }
 
 function jobReadiness(job: KubeObject, name: string): Readiness {
@@ -206,6 +212,7 @@ function progressOf({ apiVersion, kind }: KubeObject, spec: JsonObject, status: 
     updated: count(status, 'updatedReplicas'),
     available: count(status, 'availableReplicas'),
     all: count(status, 'replicas'),
+    isOnDelete,
   };
   switch (apiVersion === 'apps/v1' ? kind : '') {
     case 'Deployment':
@@ -224,6 +231,7 @@ function progressOf({ apiVersion, kind }: KubeObject, spec: JsonObject, status: 
         updated: count(status, 'updatedNumberScheduled'),
         available: count(status, 'numberAvailable'),
         all: wanted,
+        isOnDelete,
       };
     }
     default:
