@@ -11,7 +11,7 @@ import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
 import { pluralPattern, type ResourceKind } from '../object/resource-kind.ts';
 import { type Random, systemRandom } from '../random.ts';
-import { complete, deleteResultOf, objectOf, parseBody } from './response-body.ts';
+import { complete, deleteResultOf, logIsNoObject, objectOf, objectOfLog, parseBody } from './response-body.ts';
 import type { ApiCall } from './api-call.ts';
 import { collectionPath, objectPath, queryText, versionPath } from './api-paths.ts';
 import { clientMetrics } from './client-metrics.ts';
@@ -109,10 +109,13 @@ export class HttpKubeClient implements KubeClient {
     key: ObjectKey,
     options: CallOptions & Pick<MutationOptions, 'subresource'>,
   ): Promise<T | undefined> {
+    const isPodLog = kind.kind === 'Pod' && options.subresource === 'log';
     try {
       const path = objectPath(kind, key, options.subresource);
-      return objectOf(kind, await this.#sender.send(this.#read(path, options.signal)));
+      const response = await this.#sender.send(this.#read(path, options.signal));
+      return isPodLog ? objectOfLog(kind, response) : objectOf(kind, response);
     } catch (error) {
+      if (isPodLog && isStatusError(error, 501)) throw logIsNoObject(); // the embedded API server has no logs
       if (isObjectMissing(error)) {
         return undefined;
       }

@@ -35,6 +35,22 @@ export function objectOf<T extends KubeObject>(kind: ResourceKind<T>, response: 
   return complete(kind, parseBody<T>(response));
 }
 
+/** @throws RuntimeError `OPTION_INVALID` unless the pod has printed an object. It has no cause, because that would quote the log. */
+export function objectOfLog<T extends KubeObject>(kind: ResourceKind<T>, response: HttpResponse): T {
+  try {
+    return objectOf(kind, response);
+  } catch {
+    throw logIsNoObject();
+  }
+}
+
+export function logIsNoObject(): RuntimeError {
+  return new RuntimeError(
+    'OPTION_INVALID',
+    "client.get() reads only objects, and a pod's log is plain text; use readNamespacedPodLog() of @kubernetes/client-node, as k8sop's docs/how-to/client-node.md#pod-logs-and-exec shows",
+  );
+}
+
 /**
  * Another body must not be mistaken for an empty list: a caller that relists would report every object as deleted.
  * @throws RuntimeError `API_UNREACHABLE`
