@@ -11,6 +11,7 @@ export interface ContainerStep {
   readonly events?: readonly NewEvent[];
 }
 
+const imageIdSuffix = '@simulated';
 const firstBackOffMs = 10_000;
 const longestBackOffMs = 300_000;
 
@@ -35,7 +36,35 @@ export function containerSteps(
     return [startStep(container, status, behaviour, afterMs, status.restartCount + 1)];
   }
   if (behaviour.pullFails) return pullSteps(container, status, behaviour);
-  return [startStep(container, status, behaviour, behaviour.startsAfterMs, status.restartCount)];
+  const restartCount = status.lastState?.terminated === undefined ? status.restartCount : status.restartCount + 1;
+  return [startStep(container, status, behaviour, behaviour.startsAfterMs, restartCount)];
+}
+
+/** Whether the container runs, or waits for, another image than that of its spec. */
+export function hasOutdatedImage({ image = '' }: V1Container, status: V1ContainerStatus): boolean {
+  if (status.state?.waiting !== undefined) return status.image !== image;
+  // A status that a test has written may spell the same image differently.
+  const isSimulated = status.state?.running !== undefined && status.imageID?.endsWith(imageIdSuffix);
+  return isSimulated && status.imageID !== image + imageIdSuffix;
+}
+
+/** A kubelet stops the container before it pulls the new image, whatever the restart policy. A back-off does not carry over. */
+export function newImageStep({ name, image = '' }: V1Container, status: V1ContainerStatus): ContainerStep {
+  const waiting = {
+    ...status,
+    image,
+    state: { waiting: { reason: 'ContainerCreating' } },
+    ready: false,
+    started: false,
+  };
+  if (status.state?.running === undefined) return { name: 'new-image', afterMs: 0, next: () => waiting };
+  const message = `Container ${name} definition changed, will be restarted`;
+  return {
+    name: 'new-image',
+    afterMs: 0,
+    next: (now) => ({ ...waiting, lastState: ended(status, 0, now).state ?? {} }),
+    events: [{ reason: 'Killing', message, fieldPath: `spec.containers{${name}}` }],
+  };
 }
 
 function pullSteps(
@@ -79,7 +108,7 @@ function startStep(
       ready: readyAfterMs === 0,
       restartCount,
       image,
-      imageID: `${image}@simulated`,
+      imageID: image + imageIdSuffix,
       containerID: `simulated://${name}-${restartCount}`,
       started: true,
     }),

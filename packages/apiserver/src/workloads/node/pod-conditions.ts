@@ -49,7 +49,9 @@ function phaseOf(pod: V1Pod, { initContainerStatuses = [], containerStatuses = [
   if (containerStatuses.every(isOver)) {
     return containerStatuses.every(({ state }) => state?.terminated?.exitCode === 0) ? 'Succeeded' : 'Failed';
   }
-  const hasStarted = containerStatuses.some(({ state, restartCount }) => !state?.waiting || restartCount > 0);
+  const hasStarted = containerStatuses.some(
+    ({ state, lastState, restartCount }) => !state?.waiting || restartCount > 0 || lastState?.terminated !== undefined,
+  );
   return hasStarted ? 'Running' : 'Pending';
 }
 

@@ -6,8 +6,8 @@ import type { V1Container, V1ContainerStatus, V1Pod, V1PodStatus } from '@k8sop/
 import type { NewEvent } from '../event-recorder.ts';
 import { hasEnded } from '../pod-state.ts';
 import type { ResolvedBehaviour } from './container-behaviour.ts';
-import { containerSteps, ended, waitingContainer } from './container-steps.ts';
-import { isInitialized, isRestarted, summarised } from './pod-conditions.ts';
+import { containerSteps, ended, hasOutdatedImage, newImageStep, waitingContainer } from './container-steps.ts';
+import { isInitialized, isRestarted, isSidecar, summarised } from './pod-conditions.ts';
 
 export interface PodStep {
   /** Stable for the same step of the same pod, so that an update of the pod doesn't restart its delay. */
@@ -69,7 +69,13 @@ function stepsOf(pod: V1Pod, container: V1Container, list: StatusList, behaviour
   const status =
     pod.status?.[list]?.find((one) => one.name === name) ?? waitingContainer(container, 'ContainerCreating');
   const restarts = (code: number): boolean => isRestarted(pod, name, code);
-  return containerSteps(container, status, behaviourOf(container), restarts).map((step) => ({
+  const isRunningInit =
+    list === 'initContainerStatuses' && !isSidecar(pod, name) && status.state?.running !== undefined;
+  const steps =
+    hasOutdatedImage(container, status) && !isRunningInit
+      ? [newImageStep(container, status)]
+      : containerSteps(container, status, behaviourOf(container), restarts);
+  return steps.map((step) => ({
     id: `${name}/${step.name}`,
     afterMs: step.afterMs,
     events: step.events ?? [],
