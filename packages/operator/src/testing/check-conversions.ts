@@ -2,11 +2,12 @@
 import {
   defaultValue,
   pruneValue,
+  statusRemainderField,
   type StructuralSchema,
   valueProblem,
   type VersionContent,
 } from '@k8sop/builders/crd';
-import { isObject } from '@k8sop/builders/internal';
+import { isObject, warnOnce } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/syntax';
 import { type AnyKind, RuntimeError, seededRandom } from '@k8sop/runtime';
 import { conversionFailureOf } from '../webhooks/conversion-annotations.ts';
@@ -20,7 +21,8 @@ import type { DefinedKind } from '../webhooks/defined-kind.ts';
 export interface ConversionCheckOptions {
   /**
    * Fields of other versions that `up` drops or rewrites on purpose, such as `spec.legacy` or `spec.ports[].protocol`. k8sop preserves
-   * them for clients of that version, but the operator never sees their value. @default none
+   * them for clients of that version, but the operator never sees their value. A status field is not preserved; listing it
+   * silences its warning. @default none
    */
   readonly dropped?: readonly string[];
   /** Return false for a generated object that cannot exist, such as one that a CEL rule rejects. @default all objects are checked */
@@ -46,6 +48,7 @@ interface Direction {
 /**
  * Checks the `up` and `down` functions of a kind between every two versions: results are valid and repeatable, `up` loses no field, round
  * trips change nothing, edits of fields and lists in the other version keep the fields that it cannot express, and partial objects convert.
+ * A lost status field causes a warning.
  * @throws RuntimeError `CONVERSION_FAILED` with the smallest failing object that was found
  */
 export function checkConversions(kind: AnyKind, options: ConversionCheckOptions = {}): void {
@@ -78,7 +81,10 @@ export function checkConversions(kind: AnyKind, options: ConversionCheckOptions 
     }
     const fails = (content: unknown): boolean => problemOf(content as VersionContent, direction) !== undefined;
     const failing = samples.find(fails);
-    if (failing === undefined) continue;
+    if (failing === undefined) {
+      if (to === own) warnOfLostStatus(samples as VersionContent[], direction);
+      continue;
+    }
     const smallest = shrink(failing, (content) => canExist(content) && fails(content)) as VersionContent;
     const problem = `${kind.kind} ${from.name} → ${to.name}: ${problemOf(smallest, direction)}`;
     const message = `${problem}\n  smallest ${from.name} object: ${JSON.stringify(smallest)}`;
@@ -118,12 +124,44 @@ function upLoss(content: VersionContent, { from, to, dropped }: Direction): stri
     pruneValue(JSON.parse(JSON.stringify(value)), schema) as VersionContent;
   const result = { status: content.status, ...from.up(asSent(content, from)) };
   const back = asSent(from.down(defaultValue(asSent(result, to), to.schema) as VersionContent), from);
-  const isDropped = (path: Path): boolean =>
-    path.some((_, index) => dropped.includes(nameOf(path.slice(0, index + 1))));
-  const lost = changedLeaves({ spec }, defaultValue(back, from.schema)).find((path) => !isDropped(path));
+  const lost = changedLeaves({ spec }, defaultValue(back, from.schema)).find((path) => !isDropped(path, dropped));
   if (lost === undefined) return undefined;
   const values = `${JSON.stringify(valueAt({ spec }, lost))} became ${JSON.stringify(valueAt(back, lost))}`;
   return `up and down lose ${nameOf(lost)}: ${values}; convert it, or list it in \`dropped\``;
+}
+
+/** This is no error, because a reconcile may compute the field again. */
+function warnOfLostStatus(samples: readonly VersionContent[], direction: Direction): void {
+  const fields = lostStatusFields(samples, direction);
+  if (fields.length === 0) return;
+  const { converter, from, to } = direction;
+  const subject = `checkConversions: ${converter.crd.spec.names.kind} ${from.name} → ${to.name}`;
+  const remedy = 'return each field in the status of both functions, or list it in `dropped`';
+  const message = `${subject}: up and down lose ${fields.join(', ')}, which k8sop does not restore; ${remedy}`;
+  warnOnce('K8SOP_LOST_STATUS', message, message);
+}
+
+/** The outermost fields that no sample gets back. A changed value is no loss: a status is often summarised, as from a phase to a boolean. */
+function lostStatusFields(samples: readonly VersionContent[], direction: Direction): readonly string[] {
+  const { from, to, dropped } = direction;
+  const returned = samples
+    .map((content) => defaultValue(plainly(content, direction), to.schema) as VersionContent)
+    .map((content) => plainly(content, { ...direction, from: to, to: from }));
+  const kept = new Set(returned.flatMap(({ status }) => pathsOf({ status })).map(nameOf));
+  const lost = samples
+    .flatMap(({ status }) => leavesOf({ status }))
+    .filter((path) => path[1] !== statusRemainderField && !isDropped(path, dropped))
+    .flatMap((path) => namesAlong(path).find((name) => !kept.has(name)) ?? []);
+  return [...new Set(lost)].sort();
+}
+
+function isDropped(path: Path, dropped: readonly string[]): boolean {
+  return namesAlong(path).some((name) => dropped.includes(name));
+}
+
+/** The names of a field's parents, outermost first, and its own. */
+function namesAlong(path: Path): readonly string[] {
+  return path.map((_, index) => nameOf(path.slice(0, index + 1)));
 }
 
 function roundTripLoss(given: VersionContent, direction: Direction): string | undefined {
