@@ -12,6 +12,8 @@ export interface Lifecycle {
   /** Changes of a pod template, each of which replaces the pods. */
   readonly rollouts: number;
   readonly holdsData: boolean;
+  /** How often a Job of this name was created. */
+  readonly jobRuns: number;
 }
 
 type Lifecycles = ReadonlyMap<string, Lifecycle>;
@@ -23,7 +25,7 @@ interface Workload extends KubeObject {
   };
 }
 
-const unborn: Lifecycle = { renewedInStep: new Map(), deletions: 0, rollouts: 0, holdsData: false };
+const unborn: Lifecycle = { renewedInStep: new Map(), deletions: 0, rollouts: 0, holdsData: false, jobRuns: 0 };
 const dataKinds = new Set(['PersistentVolumeClaim', 'PersistentVolume', 'Namespace', 'CustomResourceDefinition']);
 
 /** Objects with the same `generateName`, such as the pods of a ReplicaSet, replace each other. */
@@ -42,7 +44,14 @@ export function afterChange(known: Lifecycle | undefined, change: StoredChange, 
   }
   const isRollout = before?.apiVersion === 'apps/v1' && !isDeepStrictEqual(before.spec?.template, after.spec?.template);
   if (before === undefined || isRollout) renewedInStep.set(after.metadata.uid, step);
-  return { ...past, renewedInStep, rollouts: past.rollouts + Number(isRollout), holdsData: holdsData(after) };
+  const isNewJob = before === undefined && after.apiVersion === 'batch/v1' && after.kind === 'Job';
+  return {
+    ...past,
+    renewedInStep,
+    jobRuns: past.jobRuns + Number(isNewJob),
+    rollouts: past.rollouts + Number(isRollout),
+    holdsData: holdsData(after),
+  };
 }
 
 /** One sentence for each object with data that was deleted more often than in all `usual` runs. */
@@ -59,6 +68,17 @@ export function extraDeletions(actual: Lifecycles, usual: readonly Lifecycles[])
       ? [`${ids} history: deleted with its data ${times(count)}, and ${times(limit)} without the fault`]
       : [];
   });
+}
+
+/** By id, one sentence for each Job that ran more often than in the `usual` runs. Those must all have run it equally often. */
+export function repeatedJobs(actual: Lifecycles, usual: readonly Lifecycles[]): ReadonlyMap<string, string> {
+  const repeated = new Map<string, string>();
+  for (const [id, { jobRuns }] of actual) {
+    const [expected = 0, ...others] = usual.map((run) => run.get(id)?.jobRuns);
+    if (expected === 0 || others.some((count) => count !== expected)) continue;
+    if (jobRuns > expected) repeated.set(id, `${id} ran ${times(jobRuns)}, and ${times(expected)} without the fault`);
+  }
+  return repeated;
 }
 
 /**
