@@ -12,11 +12,12 @@ import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { Parent } from './child-deletion.ts';
 import { canReference, type Holder, holdersOf } from './child-ownership.ts';
+import { type EarlierRunPorts, isEarlierRun, waitForCollection } from './earlier-run.ts';
 import type { FormerChildren } from './former-children.ts';
 import { type Access, accessTo, type Actor } from './object-access.ts';
 import { adoptionRejected, ownerTaken } from './ownership-errors.ts';
 
-export interface ChildClaimPorts {
+export interface ChildClaimPorts extends EarlierRunPorts {
   readonly spec: ControllerSpec;
   readonly client: Pick<KubeClient, 'listPage'>;
   readonly writer: Pick<ObjectWriter, 'jsonPatch'>;
@@ -47,6 +48,7 @@ export class ChildClaim {
    * Admits an apply as a child. `present`: the object before the write, undefined when it is to be created.
    * Returns `orphaned` if `onDelete` applies a former child, which an orphan deletion has left.
    * @throws RuntimeError `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`
+   * @throws RequeueError while the finished Job or pod of a deleted owner has the name
    */
   async admit(
     kind: ResourceKind,
@@ -66,6 +68,7 @@ export class ChildClaim {
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
     // its successor.
     await existence.confirm();
+    if (isEarlierRun(present, actor)) waitForCollection(this.#ports, present, this.#parent);
     return claim;
   }
 

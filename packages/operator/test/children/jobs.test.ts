@@ -1,0 +1,81 @@
+import { Container, Job, Pod } from '@k8sop/builders';
+import { Event } from '@k8sop/builders/kinds';
+import { Condition, customResource, Operator, Type } from '@k8sop/operator';
+import { checkRecovery, type OperatorTest } from '@k8sop/operator/testing';
+import { expect, it, vi } from 'vitest';
+import { testOperator } from '../test-operator.ts';
+
+const status = Type.Object({ doneBy: Type.Optional(Type.String()) });
+const Backup = customResource({ group: 'example.com', version: 'v1', kind: 'Backup', spec: Type.Object({}), status });
+const container = new Container('backup', 'backup:1');
+const job = new Job('nightly').container(container);
+const create = (t: OperatorTest) => t.apply(Backup.manifest('nightly', { spec: {} }));
+const done = (t: OperatorTest) => t.until(Backup, 'nightly', (backup) => backup.status?.doneBy);
+
+const backups = (manifest: typeof job) =>
+  new Operator(Backup).owns(Job).reconcile(async (ctx) => {
+    if (ctx.resource.status?.doneBy !== undefined) return;
+    const applied = await ctx.apply(manifest);
+    if (Condition.readyAs(applied).status === 'True') await ctx.setStatus({ doneBy: applied.metadata.uid });
+  });
+
+it("a recreated owner waits for its predecessor's finished Job, and records an event after a minute", async () => {
+  await using t = await testOperator(backups(job), { workloads: true });
+  const hold = (finalizers: string[]) => t.apply(Job.manifest('nightly', { metadata: { finalizers } }));
+  const warnings = async () => (await t.list(Event)).filter(({ type }) => type === 'Warning');
+  await create(t);
+  const first = await done(t);
+  await hold(['example.com/hold']);
+  await t.delete(Backup, 'nightly');
+  await create(t);
+  await t.idle();
+  expect(await warnings()).toEqual([]);
+
+  await t.advance('2m');
+  const event = { reason: 'WaitingForGarbageCollection', message: expect.stringContaining('example.com/hold') };
+  await expect.poll(warnings, { timeout: 30_000 }).toMatchObject([event]);
+  await hold([]);
+  await t.advance('15s');
+  expect((await done(t)).status).not.toEqual(first.status);
+});
+
+const ranTwice = [
+  expect.stringMatching(/Job default\/nightly ran 2 times.*ignore: \['Job history'\].*only: 'outage-1'/s),
+  { code: 'K8SOP_REPEATED_JOB' },
+];
+
+it.each([
+  ['warns of a Job whose TTL expires during an outage', job.ttlAfterFinished('1m'), [], [ranTwice]],
+  ['does not warn of an ignored Job history', job.ttlAfterFinished('1m'), ['Job history'], []],
+  ['does not warn of a Job whose TTL outlasts the outage', job.ttlAfterFinished('20m'), [], []],
+])('checkRecovery %s', async (_, manifest, ignore, warnings) => {
+  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  await checkRecovery(backups(manifest), async (t) => void (await create(t)), {
+    workloads: true,
+    only: 'outage',
+    ignore,
+  });
+  expect(warn.mock.calls).toEqual(warnings);
+});
+
+it('checkRecovery does not warn of a Job that the scenario runs twice', async () => {
+  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  const scenario = async (t: OperatorTest): Promise<void> => {
+    await create(t);
+    await t.delete(Backup, 'nightly');
+    await create(t);
+  };
+  await checkRecovery(backups(job), scenario, { workloads: true, only: 'crash-after' });
+  expect(warn).not.toHaveBeenCalled();
+});
+
+it.each(['', 'node-1'])("ctx.client.get of a pod's log names the recipe, with nodeName '%s'", async (nodeName) => {
+  const thrown = Promise.withResolvers<unknown>();
+  const operator = new Operator(Pod).reconcile(async ({ client, name, namespace, signal }) => {
+    await client.get(Pod, { name, namespace }, { subresource: 'log', signal }).then(thrown.resolve, thrown.resolve);
+  });
+  await using t = await testOperator(operator);
+  await t.apply(Pod.manifest('nightly', { spec: { nodeName, containers: [{ name: 'a', image: 'a:1' }] } }));
+  const message = expect.stringContaining('client-node.md#pod-logs-and-exec');
+  expect(await thrown.promise).toMatchObject({ code: 'OPTION_INVALID', message });
+});
