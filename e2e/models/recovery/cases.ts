@@ -194,6 +194,16 @@ export const recoveryCases: readonly RecoveryCase[] = [
   },
   {
     file: 'docs/how-to/external-resources.md',
+    marker: 'new Operator(Bucket)',
+    async scenario(t, { Bucket, buckets }) {
+      buckets.clear();
+      await put(t, Bucket, {});
+      await t.delete(Bucket, 'main');
+      return buckets;
+    },
+  },
+  {
+    file: 'docs/how-to/external-resources.md',
     marker: 'holdOf',
     async scenario(t, { User, users }) {
       users.clear();
