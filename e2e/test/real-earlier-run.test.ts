@@ -11,22 +11,23 @@ const core = `/api/v1/namespaces/${namespace}`;
 const jobs = `/apis/batch/v1/namespaces/${namespace}/jobs`;
 const patience = { timeout: 50_000 };
 
+const jobByOwner = new Map<string, string>();
+const operator = new Operator(ConfigMap)
+  .reconcile(async (ctx) => {
+    // Without completions, a Job needs no kubelet to finish.
+    const job = await ctx.apply(new Job(ctx.name).container(new Container('a', 'a:1')).set('spec.completions', 0));
+    if (Condition.readyAs(job).status === 'True') jobByOwner.set(ctx.resource.metadata.uid, job.metadata.uid);
+  })
+  .namespaces(namespace)
+  .selector('backup')
+  .owns(Job)
+  .adoptExisting(false)
+  .probes(false);
+
 it("a recreated owner gets a new Job after the garbage collector has removed its predecessor's", async () => {
   await using plane = await sharedControlPlane();
   await using api = new ApiClient(plane.access);
   await api.create('/api/v1/namespaces', { metadata: { name: namespace } });
-  const jobByOwner = new Map<string, string>();
-  const operator = new Operator(ConfigMap)
-    .reconcile(async (ctx) => {
-      // Without completions, a Job needs no kubelet to finish.
-      const job = await ctx.apply(new Job(ctx.name).container(new Container('a', 'a:1')).set('spec.completions', 0));
-      if (Condition.readyAs(job).status === 'True') jobByOwner.set(ctx.resource.metadata.uid, job.metadata.uid);
-    })
-    .namespaces(namespace)
-    .selector('backup')
-    .owns(Job)
-    .adoptExisting(false)
-    .probes(false);
   await using running = RunningOperator.launch(plane.kubeconfig, operator);
   const owner = { metadata: { name: 'nightly', labels: { backup: 'true' } } };
   const first = await api.create(`${core}/configmaps`, owner);

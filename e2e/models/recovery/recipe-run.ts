@@ -10,10 +10,10 @@ export class RecipeRun {
   readonly #kind: AnyKind;
   #spec: object = {};
 
-  constructor(t: OperatorTest, declared: Declarations, kind: AnyKind) {
+  constructor(t: OperatorTest, declared: Declarations, kind: AnyKind | string) {
     this.t = t;
     this.declared = declared;
-    this.#kind = kind;
+    this.#kind = typeof kind === 'string' ? declared[kind] : kind;
   }
 
   /** Creates the object, or changes these fields of its spec. */
@@ -56,7 +56,8 @@ export class RecipeRun {
     await this.t.idle();
   }
 
-  readonly status = async (): Promise<Declarations> => Object(await this.t.get(this.#kind, 'main')).status;
+  readonly status = async (): Promise<Declarations> =>
+    ((await this.t.get(this.#kind, 'main')) as Declarations)['status'];
 
   /** Like `True Complete`. */
   readonly ready = async (): Promise<string> => {

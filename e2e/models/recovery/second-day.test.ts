@@ -35,7 +35,7 @@ const deletion = 'docs/guide/deletion.md';
 const external = 'docs/how-to/external-resources.md';
 const hourMs = 3_600_000;
 
-const soon = <T>(read: () => T) => expect.poll(read, { timeout: 20_000, interval: 10 });
+const soon = <T>(read: () => T) => expect.poll(read, { interval: 10 });
 const shop = (version: number): string => `registry.example.com/shop:${version}`;
 const deployed = async ({ t }: RecipeRun) =>
   (await t.get(Deployment, 'main'))?.spec?.template.spec?.containers[0]?.image;
@@ -457,7 +457,7 @@ describe.each(recipes)('the recipe with $marker', ({ page, marker, modules = [pa
     await using t = await testOperator(operator, { within: '20s', workloads: true, rights: 'manifests' });
     t.api.simulate({ image: 'typo' }, { pullFails: true });
     t.api.simulate({ image: 'crash' }, { exitCode: 1 });
-    const run = new RecipeRun(t, declared, typeof kind === 'string' ? declared[kind] : kind);
+    const run = new RecipeRun(t, declared, kind);
     await firstDay(run);
     await secondDay(run);
     expect(t.rbac().missing).toEqual([]);

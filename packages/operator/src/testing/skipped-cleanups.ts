@@ -5,6 +5,7 @@
 import type { StoredChange } from '@k8sop/apiserver';
 import { groupOf, warnOnce } from '@k8sop/builders/internal';
 import { type ControllerSpec, type KubeObject, parseLabelSelector } from '@k8sop/runtime';
+import { memberOf } from '../webhooks/json-object.ts';
 
 export class SkippedCleanups {
   readonly #specs: readonly ControllerSpec[];
@@ -60,8 +61,8 @@ function matchesFields({ fieldSelector, kind }: ControllerSpec, object: KubeObje
   if (kind.apiVersion !== object.apiVersion || fieldSelector.includes('\\')) return false;
   return fieldSelector.split(',').every((term) => {
     const [path = '', operator, wanted] = term.split(/(!=|==?)/);
-    const value = path.split('.').reduce((parent, name) => Object(parent)[name], Object(object));
-    if (value === undefined) return false;
+    const value = path.split('.').reduce<unknown>(memberOf, object);
+    if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') return false;
     const isEqual = String(value) === wanted;
     return operator === '!=' ? !isEqual : isEqual;
   });
