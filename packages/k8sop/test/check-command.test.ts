@@ -13,6 +13,7 @@ const compilers = {
   '7.0': 'node_modules/typescript-7',
 };
 const compilerOptions = { target: 'esnext', lib: ['esnext'], module: 'nodenext', strict: true };
+const referencing = JSON.stringify({ compilerOptions, include: ['main.ts'], references: [{ path: 'lib' }] });
 
 const declarations = `import { customResource, LeaseElection, Manager, Operator, RaftConfig, Type } from '@k8sop/operator';
 import { Annotations, Container, Deployment, Labels, PolicyRule, Secret, Selector } from '@k8sop/builders';
@@ -46,6 +47,9 @@ const wrong = [
   '({ ...rule });',
   '({ ...(on && labels) });',
   '({ ...(optional ?? {}) });',
+  'Object.entries(labels);',
+  'Object.keys(new Annotations());',
+  'Object.values(optional ?? {});',
 ];
 const correct = [
   'void rule.readOnly();',
@@ -53,6 +57,8 @@ const correct = [
   'on && (rule = rule.readOnly());',
   'rule = on ? rule.readOnly() : rule;',
   'rule.toJSON();',
+  'Object.entries(labels.toRecord());',
+  'Object.freeze(labels);',
   'rules.pop();',
   'rules.forEach((one) => rules.push(one.readOnly()));',
   'const narrowed = rules.map((one) => one.readOnly());',
@@ -63,6 +69,20 @@ const correct = [
   "await import('@k8sop/builders');",
   "import '@k8sop/builders';",
   '({ ...labels.toJSON(), ...new Mutable(), ...untyped, ...(optional && optional.toRecord()) });',
+];
+const admitting = [
+  'void operator.validate(() => { if (on) return false; });',
+  "void operator.validate(Secret, { on: ['CREATE'] }, async () => { for (const _ of rules) { return false; } });",
+  'void operator.validate(() => false);',
+  'function shared() { return false; } void operator.validate(shared).validate(shared);',
+  'const declared: () => false = () => { return false; }; void operator.validate(declared);',
+];
+const deliberate = [
+  "void operator.validate(() => on && { message: 'no' });",
+  "void operator.validate(() => { return on ? { message: 'no' } : false; });",
+  'void operator.validate(() => { function isBad() { return false; } rules.some(() => { return false; }); });',
+  'void operator.validate(untyped);',
+  '({ validate: (test: () => boolean) => test() }).validate(() => { return false; });',
 ];
 
 /** A project whose configuration lists only `main.ts`. `packages` are paths in this repository. */
@@ -100,6 +120,36 @@ describe.each(Object.entries(compilers))('with TypeScript %s', (_, typescript) =
     expect(printed).toContain('write rule = rule.resourceNames(…)');
     expect(printed).toContain('write ...labels.toRecord()');
     expect(code).toBe(1);
+  });
+
+  it('warns once of each literal false that a validator returns, and passes', async () => {
+    const lines = [...declarations.split('\n'), ...admitting, ...deliberate];
+    const { code, printed } = await check(
+      project({ typescript, '@k8sop': 'packages' }, { 'main.ts': lines.join('\n') }),
+    );
+    const reported = Array.from(printed.matchAll(/main\.ts:(\d+): warning: /g), ([, line]) => lines[Number(line) - 1]);
+    expect(reported).toEqual(admitting);
+    expect(code).toBe(0);
+  });
+
+  it('reads the sources of a referenced project that is not built', async () => {
+    const files = {
+      'tsconfig.json': referencing,
+      'main.ts': "import { rule } from 'lib'; rule.narrow();",
+      'lib/package.json': JSON.stringify({ name: 'lib', type: 'module', exports: './dist/index.js' }),
+      'lib/tsconfig.json': JSON.stringify({
+        compilerOptions: { ...compilerOptions, composite: true, rootDir: 'src', outDir: 'dist' },
+      }),
+      'lib/src/index.ts': "export declare const rule: { '~immutable': true; narrow(): typeof rule };",
+    };
+    const folder = project({ typescript }, files);
+    symlinkSync('../lib', join(folder, 'node_modules/lib'));
+    expect(await check(folder)).toEqual(exit(1, 'main.ts:1: .narrow() has no effect'));
+  });
+
+  it('fails if a referenced project does not exist', async () => {
+    const folder = project({ typescript }, { 'tsconfig.json': referencing, 'main.ts': '' });
+    expect(await check(folder)).toEqual(exit(1, 'cannot read the referenced project'));
   });
 
   it('fails for each unresolved import of k8sop, and for no other', async () => {

@@ -19,14 +19,19 @@ export function runCheck(args: readonly string[], output: ManifestsOutput): 0 | 
   }
   try {
     const problems = projectProblems(configAt(path));
-    for (const { file, line, message } of problems) output.err(`${relative('.', file)}:${line}: ${message}\n`);
-    return problems.length === 0 ? 0 : 1;
+    // Several calls can share one validator.
+    for (const line of new Set(problems.map(lineOf))) output.err(line);
+    return problems.every(({ isWarning }) => isWarning) ? 0 : 1;
   } catch (error) {
     const isWarning = error instanceof UnknownApiError;
     const reason = error instanceof Error ? error.message : String(error);
     output.err(`k8sop-manifests: ${isWarning ? 'warning: ' : ''}checked nothing: ${reason}\n`);
     return isWarning ? 0 : 1;
   }
+}
+
+function lineOf({ file, line, message, isWarning }: SourceProblem): string {
+  return `${relative('.', file)}:${line}: ${isWarning ? 'warning: ' : ''}${message}\n`;
 }
 
 function configAt(path: string): string {
@@ -38,9 +43,13 @@ function configAt(path: string): string {
 }
 
 function projectProblems(config: string): readonly SourceProblem[] {
-  const byFile = inspectProject(resolve(config), (project) =>
-    project.files.map((file) => sourceProblems(project, file)),
-  );
+  const byFile = inspectProject(resolve(config), (project) => {
+    const [missing] = project.missingReferences;
+    if (missing !== undefined) {
+      throw new Error(`cannot read the referenced project ${missing}; correct or remove its path under references`);
+    }
+    return project.files.map((file) => sourceProblems(project, file));
+  });
   if (byFile.length > 0) return byFile.flat();
   throw new Error(
     `${config} includes no source file; set allowJs for JavaScript, or check each project that it references`,
