@@ -643,3 +643,37 @@ describe('large input', () => {
     expect([code, ...err.trim().split('\n')]).toEqual([1, expect.stringContaining(message)]);
   });
 });
+
+it('imports disabled rules, empty items and stringData as code that gives no warning', async () => {
+  const warnings = captureWarnings();
+  const { out } = await run(
+    'import',
+    `
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: { name: a }
+spec: { podSelector: {}, policyTypes: [Egress], ingress: [{ ports: [{ port: 80 }] }], egress: [{}] }
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: b }
+data: { key: YQ== }
+stringData: { key: b }
+---
+apiVersion: batch/v1
+kind: Job
+metadata: { name: c }
+spec:
+  template:
+    spec:
+      restartPolicy: Never
+      containers: [{ name: app, image: 'app:1' }]
+      topologySpreadConstraints: [{ topologyKey: zone, maxSkew: 1, whenUnsatisfiable: DoNotSchedule }]
+      volumes:
+        - { name: a, secret: { secretName: b, items: [] } }
+        - { name: b, projected: { sources: [{ secret: { name: b, items: [] } }] } }
+`,
+  );
+  expect(await objectsOf(out)).toHaveLength(3);
+  expect(warnings).toEqual([]);
+});

@@ -1,6 +1,6 @@
 /**
- * The *restricted* Pod Security Standard, which `.restricted()` guarantees and the lint rule `pod-security-restricted`
- * checks.
+ * The *restricted* Pod Security Standard, which the lint rule `pod-security-restricted` checks. `.restricted()` sets the fields
+ * that it requires.
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
  */

@@ -122,7 +122,7 @@ function filesOptions(files: {
 }): object | undefined {
   const { items, defaultMode, optional } = files;
   return filled({
-    items: items && Object.fromEntries(items.map(({ key, path }) => [key, path])),
+    items: items?.length ? Object.fromEntries(items.map(({ key, path }) => [key, path])) : undefined,
     defaultMode: defaultMode === undefined ? undefined : `0${defaultMode.toString(8)}`,
     optional,
   });

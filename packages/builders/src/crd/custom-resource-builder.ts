@@ -3,10 +3,13 @@
  * of every builder. Made by the resource's token: `WebApp.builder('shop').spec({ … })`.
  */
 import type { Report } from '../builder-error.ts';
+import type { MergeNode } from '../edit/merge-node.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { Kind, KubeObject } from '../kinds/kind.ts';
 import { NamespacedManifest, type SpecOf } from '../manifest.ts';
 import { plainCopy } from '../plain-copy.ts';
+import type { StructuralSchema } from './schema/structural-schema.ts';
+import { schemaMergeNode } from './schema-merge-node.ts';
 
 export abstract class CustomResourceBuilder<T extends KubeObject, M extends string = never> extends NamespacedManifest<
   T,
@@ -34,6 +37,7 @@ export abstract class CustomResourceBuilder<T extends KubeObject, M extends stri
 export function customResourceBuilder<T extends KubeObject>(
   token: Kind<T>,
   name: string,
+  schema: StructuralSchema | undefined,
 ): CustomResourceBuilder<T, '.spec()'> {
   const { apiVersion, kind, plural, namespaced } = token;
   const OfKind = class extends CustomResourceBuilder<T, '.spec()'> {
@@ -43,6 +47,9 @@ export function customResourceBuilder<T extends KubeObject>(
     static readonly namespaced = namespaced;
     constructor() {
       super(name);
+    }
+    protected override get mergeRoot(): MergeNode {
+      return schemaMergeNode(schema, super.mergeRoot);
     }
   };
   return new OfKind();

@@ -120,7 +120,7 @@ function tokenOf(
     statusSubresource: storage?.subresources?.status !== undefined,
     warnings: Object.freeze(crdWarnings(crd).filter(({ code }) => conversions === undefined || code !== 'CRD_VERSION')),
     version: (version) => requireVersion(others, version, names.kind),
-    builder: (name) => customResourceBuilder(own, name),
+    builder: (name) => customResourceBuilder(own, name, storage?.schema.openAPIV3Schema),
     crd: () => definitionManifest(crd),
   };
 }

@@ -1,7 +1,8 @@
 /** Assembles the CRD from the options; the caller checks it. */
 import type { Problem } from '../builder-error.ts';
+import { warnOnce } from '../limits/strict.ts';
 import { withAffordableRules } from './cel/affordable-rules.ts';
-import { assignSet } from './convert/conversion.ts';
+import { assignSet, type Conversion } from './convert/conversion.ts';
 import { type ConversionProblem, convertSchema } from './convert/convert-schema.ts';
 import type { CrdVersion, CustomResourceDefinition } from './custom-resource-definition.ts';
 import type { CustomResourceOptions, VersionOptions } from './custom-resource-options.ts';
@@ -26,10 +27,14 @@ export function defineCustomResource(options: AnyOptions): { crd: CustomResource
   const plural = options.plural ?? pluralName(kind) ?? ambiguousPlural(kind, problems);
   const others = Object.entries(options.versions ?? {});
   const keepsStatus = options.status !== undefined && conversionsOf(options.versions) !== undefined;
+  const warn: Conversion['warn'] = (path, problem) => {
+    const message = `${kind} ${path}: ${problem}`;
+    warnOnce('K8SOP_LOST_LIMIT', message, message);
+  };
   const versions = [
-    versionOf(version, options, stored === version, '', problems),
+    versionOf(version, options, stored === version, '', problems, warn),
     ...others
-      .map(([name, other]) => versionOf(name, other, stored === name, `versions.${name}.`, problems))
+      .map(([name, other]) => versionOf(name, other, stored === name, `versions.${name}.`, problems, warn))
       .map((other) => (keepsStatus ? keepingStatus(other) : other)),
   ];
   const crd: CustomResourceDefinition = {
@@ -71,6 +76,7 @@ function versionOf(
   storage: boolean,
   prefix: string,
   problems: ConversionProblem[],
+  warn: Conversion['warn'],
 ): CrdVersion {
   const { columns, scale, selectableFields, deprecated } = options;
   return assignSet<CrdVersion>(
@@ -78,7 +84,7 @@ function versionOf(
       name,
       served: options.served ?? true,
       storage,
-      schema: { openAPIV3Schema: withAffordableRules(rootSchema(options, prefix, problems), 1) },
+      schema: { openAPIV3Schema: withAffordableRules(rootSchema(options, prefix, problems, warn), 1) },
     },
     {
       deprecated: deprecated === undefined || deprecated === false ? undefined : true,
@@ -105,15 +111,21 @@ function subresourcesOf(hasStatus: boolean, scale: VersionOptions['scale']): Crd
   return { ...(hasStatus ? { status: {} } : {}), ...(scale === undefined ? {} : { scale: { ...scale } }) };
 }
 
-function rootSchema(options: VersionOptions, prefix: string, problems: ConversionProblem[]): StructuralSchema {
-  const spec = convertSchema(options.spec, `${prefix}spec`, problems);
+function rootSchema(
+  options: VersionOptions,
+  prefix: string,
+  problems: ConversionProblem[],
+  warn: Conversion['warn'],
+): StructuralSchema {
+  const spec = convertSchema(options.spec, `${prefix}spec`, problems, warn);
   const properties: Record<string, StructuralSchema> = {
     apiVersion: { type: 'string' },
     kind: { type: 'string' },
     metadata: { type: 'object' },
     spec,
   };
-  if (options.status !== undefined) properties['status'] = convertSchema(options.status, `${prefix}status`, problems);
+  if (options.status !== undefined)
+    properties['status'] = convertSchema(options.status, `${prefix}status`, problems, warn);
   const root: StructuralSchema = { type: 'object', properties };
   if (options.description !== undefined) root.description = options.description;
   if (!isOptional(options.spec) && spec.default === undefined) root.required = ['spec'];

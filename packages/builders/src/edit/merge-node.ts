@@ -17,6 +17,8 @@ export interface MergeNode {
   readonly patchStrategy: 'merge' | 'replace' | 'retainKeys' | undefined;
   /** The default of an absent value. */
   readonly default: JsonValue | undefined;
+  /** Whether an object can store this key, which starts with `$`. @default no such key */
+  readonly canStore?: (name: string) => boolean;
 }
 
 /** The node of a type in the grammar of `definitions.ts`, such as `@core.PodSpec`; `a` stands for a custom resource. */

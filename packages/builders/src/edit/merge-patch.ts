@@ -1,6 +1,6 @@
 /** `.merge()`: a partial object merged into a manifest as `kubectl patch --type strategic` and kustomize do. */
 import { BuilderError } from '../builder-error.ts';
-import { type JsonValue, mergeNode } from './merge-node.ts';
+import type { JsonValue, MergeNode } from './merge-node.ts';
 import { strategicMerge } from './strategic-merge.ts';
 
 /** The directives of a strategic merge patch. */
@@ -30,12 +30,12 @@ export type MergePatch<T> = T extends string // a member of an open enumeration,
       : T;
 
 /**
- * `target` with `patch` merged in; neither is changed. `type` is that of `target` in the grammar of `schema/definitions.ts`.
+ * `target` with `patch` merged in; neither is changed. `node` is the type of `target`.
  * New items of a list go last unless the patch sets an order.
  * @throws BuilderError with code `PATCH` for a patch that contradicts itself.
  */
-export function mergePatch<T extends object>(target: T, patch: object, type: string): T {
-  const result = strategicMerge(target as Json, patch as Json, mergeNode(type), 'builder');
+export function mergePatch<T extends object>(target: T, patch: object, node: MergeNode): T {
+  const result = strategicMerge(target as Json, patch as Json, node, 'builder');
   if (result.ok) return result.value as T;
   const message = result.problem === 'key' ? 'a list item lacks its merge key' : result.message;
   throw new BuilderError('.merge()', [{ code: 'PATCH', path: '', message }]);

@@ -34,7 +34,12 @@ const maxDepth = 100;
  *
  * @returns a structural schema; where a problem was reported it accepts anything
  */
-export function convertSchema(schema: unknown, path: string, problems: ConversionProblem[]): StructuralSchema {
+export function convertSchema(
+  schema: unknown,
+  path: string,
+  problems: ConversionProblem[],
+  warn: Conversion['warn'] = () => undefined,
+): StructuralSchema {
   const scopes: JsonSchema[] = [];
   const active: string[] = [];
   let depth = 0;
@@ -54,6 +59,7 @@ export function convertSchema(schema: unknown, path: string, problems: Conversio
       problems.push({ code, path: innerPath, message });
       return unknownSchema();
     },
+    warn,
     reference: (inner, innerPath) => convertReference(inner, innerPath, { conversion, scopes, active }),
   };
   return conversion.schema(schema, path);

@@ -1,0 +1,181 @@
+/** A builder keeps its input, or warns. Each warning is tested beside the correct programs that resemble it. */
+import {
+  ClusterRole,
+  ConfigMap,
+  Container,
+  Deployment,
+  manifests,
+  PersistentVolumeClaim,
+  ProjectedVolumeSource,
+  Resources,
+  Role,
+  RoleBinding,
+  Selector,
+  Service,
+  StatefulSet,
+  strict,
+  toYamlDocuments,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
+  Volume,
+} from '@k8sop/builders';
+import { cel, customResource, immutable, Raw, withRules } from '@k8sop/builders/crd';
+import { type TSchema, Type } from 'typebox';
+import { describe, expect, it } from 'vitest';
+import { captureWarnings } from './process-warnings.ts';
+
+const app = new Container('app', 'app:1').port(80);
+const web = new Deployment('web').container(app);
+const claim = new PersistentVolumeClaim('data', '1Gi');
+const service = new Service('web').port(80);
+const mixedSelector = { matchLabels: { app: 'web' }, role: 'primary' };
+const withExpression = web.selector(new Selector().insert('app', 'web').matchExpression('canary', 'DoesNotExist'));
+const binding = new ValidatingAdmissionPolicyBinding('a', 'a');
+const params = new ConfigMap('limits').namespace('policies');
+const sized = (resources: Resources) => new Deployment('web').container(app.resources(resources));
+const kindWith = (field: TSchema) =>
+  customResource({ group: 'example.com', version: 'v1', kind: 'App', spec: Type.Object({ field }) });
+const union = (...members: TSchema[]) => kindWith(Type.Union(members)).crd();
+const size = Type.String({ default: '1Gi' });
+const disk = Type.Object({ type: Type.Literal('disk'), size });
+const bucket = Type.Object({ type: Type.Literal('bucket') });
+const lateEdit: () => unknown = () => Promise.resolve();
+
+type Program = () => { toJSON(): unknown };
+
+function warningsOf(program: Program): readonly string[] {
+  const warnings = captureWarnings();
+  strict();
+  program().toJSON();
+  return warnings;
+}
+
+it.each<[string, Program, string]>([
+  ['a Role in .clusterRole()', () => new RoleBinding('a').clusterRole(new Role('admin')), 'call .role()'],
+  ['a ClusterRole as a Role', () => new RoleBinding('a', new ClusterRole('view')), 'call .clusterRole()'],
+  ['a ConfigMap as a Secret', () => app.envAllFromSecret(params), 'refers to Secret "limits"'],
+  ['the namespace of a builder in .params()', () => binding.params(params), 'pass { namespace }'],
+  [
+    'a copy from .edit()',
+    () => web.edit((draft) => ({ ...draft, metadata: { name: 'b' } })),
+    'Deployment "web": .edit() ignores the object',
+  ],
+  ['a partial object from .edit()', () => web.edit(() => ({ spec: { replicas: 2 } })), 'ignores the object'],
+  ['a promise from .edit()', () => web.edit(lateEdit), 'does not await'],
+  [
+    "a builder from a bundle's .edit()",
+    () => manifests(web).edit(Deployment, (one) => Deployment.from(one).replicas(2)),
+    'ignores the builder',
+  ],
+  ['empty items', () => web.volume(Volume.secret('a', 'a', { items: {} })), 'mounts every key'],
+  [
+    'empty projected items',
+    () => web.volume(Volume.projected('a', [ProjectedVolumeSource.secret('a', { items: {} })])),
+    'mounts every key',
+  ],
+  ['a label beside matchLabels', () => service.selector(mixedSelector), '(role)'],
+  ['matchExpressions in Service.for()', () => Service.for(withExpression), '(matchExpressions)'],
+  ['512m of memory', () => sized(new Resources().memoryLimit('512m')), 'write 512Mi'],
+  ['500m of storage', () => new PersistentVolumeClaim('a', '500m'), 'write 500Mi'],
+  [
+    'a rule on a tag',
+    () => union(disk, Type.Object({ type: immutable(Type.Literal('bucket')) })),
+    'App spec.field.type: the CRD cannot keep this rule',
+  ],
+  ['a default in integer | string', () => union(Type.Integer(), size), 'this default'],
+  [
+    'a default in string | string[]',
+    () => union(Type.String(), Type.Array(Type.String(), { default: [] })),
+    'this default',
+  ],
+  [
+    'a default of one member without a tag',
+    () => union(Type.Object({ size }), Type.Object({ claim: Type.String() })),
+    'in every member',
+  ],
+  [
+    'a oneOf of a member without a tag',
+    () =>
+      union(
+        Type.Union([Type.Object({ type: Type.Literal('disk') }), bucket], { title: 'a' }),
+        Type.Object({ claim: Type.String() }),
+      ),
+    'oneOf',
+  ],
+])('warns of %s, also after strict()', (_, program, message) => {
+  expect(warningsOf(program)).toEqual([expect.stringContaining(message)]);
+});
+
+it.each<[string, Program]>([
+  ['a custom resource as a Secret', () => app.envAllFromSecret(kindWith(size).builder('db'))],
+  ['a policy in its binding', () => new ValidatingAdmissionPolicyBinding('a', new ValidatingAdmissionPolicy('a'))],
+  ['.params() with a namespace', () => binding.params(params, { namespace: 'policies' })],
+  ['.params() that a later call replaces', () => binding.params(params).params('limits')],
+  ['an .edit() that returns an assigned part', () => web.edit(({ spec }) => (spec!.template = { ...spec!.template }))],
+  [
+    'an .edit() that returns a removed part',
+    () =>
+      new StatefulSet('a', 'a')
+        .container(app)
+        .volumeClaimTemplate(claim)
+        .edit(({ spec }) => spec?.volumeClaimTemplates?.pop()),
+  ],
+  ['an .edit() that returns an equal copy', () => web.edit((draft) => structuredClone(draft))],
+  ['empty items that an edit sets', () => web.volume(Volume.secret('a', 'a').set('secret.items', []))],
+  [
+    'empty items that an edit fills',
+    () => web.volume(Volume.secret('a', 'a', { items: {} }).set('secret.items', [{ key: 'a', path: 'a' }])),
+  ],
+  ['a selector that a later call replaces', () => Service.for(withExpression).selector({ app: 'web' })],
+  ['a selector that an edit replaces', () => Service.for(withExpression).set('spec.selector', { app: 'web' })],
+  [
+    '512m of CPU, and 1.2Gi as the API server writes it',
+    () => sized(new Resources().cpuLimit('512m').memoryLimit('1288490188800m')),
+  ],
+  [
+    'a rule on a whole union with a tag and a default',
+    () => kindWith(withRules(Type.Union([disk, bucket]), cel('self.type == oldSelf.type'))).crd(),
+  ],
+  [
+    'a rule and a default on a list of types',
+    () => kindWith(immutable(Type.Unsafe({ type: ['integer', 'string'], minimum: 1, default: 1 }))).crd(),
+  ],
+  [
+    'a default of all members',
+    () => union(Type.Object({ size, a: Type.String() }), Type.Object({ size, b: Type.String() })),
+  ],
+])('does not warn of %s', (_, program) => {
+  expect(warningsOf(program)).toEqual([]);
+});
+
+describe('.merge() of a key with a leading $', () => {
+  const merged = (schema: TSchema, field: object) =>
+    kindWith(schema).builder('a').merge({ spec: { field } }).toJSON().spec.field;
+
+  it.each([
+    ['Raw()', Raw(), { $or: [{ $ref: 'a' }], metadata: { $ref: 'b' }, conditions: [{ $gt: 1 }] }],
+    ['a record', Type.Record(Type.String(), Type.String()), { $ref: 'a' }],
+    ['a declared field', Type.Array(Type.Object({ $ref: Type.String() })), [{ $ref: 'a' }]],
+  ])('keeps it in %s', (_, schema, value) => {
+    expect(merged(schema, value)).toEqual(value);
+  });
+
+  it('drops a directive', () => {
+    expect(merged(Raw(), { $patch: 'replace', $retainKeys: ['a'], a: 1 })).toEqual({ a: 1 });
+  });
+
+  it('drops it where the API server would reject it', () => {
+    const settings = { $schema: 'a.json', mode: 'fast' };
+    expect(merged(Type.Object({ mode: Type.String() }), settings)).toEqual({ mode: 'fast' });
+    expect(new ConfigMap('a').merge({ data: settings }).toJSON().data).toEqual({ mode: 'fast' });
+  });
+});
+
+it.each([
+  ['150,000 lines', 'a\n'.repeat(150_000), ` |\n${'    a\n'.repeat(150_000)}`],
+  ['300,000 empty lines', `a${'\n'.repeat(300_000)}b`, ` |-\n    a${'\n'.repeat(300_000)}    b\n`],
+  ['150,000 items', Array.from({ length: 150_000 }, () => 1), `\n${'    - 1\n'.repeat(150_000)}`],
+  ['a word of 1 MB', 'a'.repeat(1_000_000), ` ${'a'.repeat(1_000_000)}\n`],
+])('renders %s as YAML', (_, value, text) => {
+  expect(toYamlDocuments([[{ value }]]) === `- value:${text}`).toBe(true); // a diff of this size takes minutes
+});
