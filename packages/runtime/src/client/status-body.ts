@@ -7,6 +7,13 @@ import { type StatusBody, type StatusDetails, StatusError } from './status-error
 const maxExcerptChars = 200;
 const noTlsHint = 'without TLS no credentials are sent to other machines; write https: as server of the kubeconfig';
 
+const requests = new WeakMap<StatusError, string>();
+
+/** The request that got this response, as `GET /path`. The 404 for an unknown kind does not name the kind. */
+export function requestOf(error: StatusError): string | undefined {
+  return requests.get(error);
+}
+
 /** `request` is `GET /path`, for responses without a message; `server` is its destination. */
 export function parseStatusError(
   response: { readonly status: number; readonly body: Buffer; readonly retryAfterMs: number | undefined },
@@ -21,12 +28,14 @@ export function parseStatusError(
   const message = status?.message === undefined ? excerpt(response.body) : withElidedValues(status.message, isSecret);
   const summary = message === '' ? `${request} failed with HTTP ${response.status}` : message;
   const lacksTls = response.status === 401 && server !== undefined && !isSecureTransport(server);
-  return new StatusError(lacksTls ? `${summary}; ${noTlsHint}` : summary, {
+  const error = new StatusError(lacksTls ? `${summary}; ${noTlsHint}` : summary, {
     code: status?.code ?? response.status,
     reason: status?.reason ?? '',
     ...(status?.details === undefined ? {} : { details: withShortCauses(status.details, isSecret) }),
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
   });
+  requests.set(error, request);
+  return error;
 }
 
 function withShortCauses(details: StatusDetails, isSecret: boolean): StatusDetails {

@@ -32,7 +32,7 @@ export async function checkedRollout(all: Release, cluster: Cluster, force: bool
   const isForeign = existing !== undefined && !isOfK8sop(existing) && existing.metadata.deletionTimestamp === undefined;
   const wanted = { ...all, objects: all.objects.filter((object) => !isForeign || object !== namespace) };
   const installation = await readInstallation(wanted, cluster);
-  await assertDeployable(wanted, installation, cluster);
+  await assertDeployable(wanted, installation, cluster, force);
   const { target } = cluster.session;
   const objects = wanted.objects.map((one) => withAppliedCaBundle(wanted, one, installation.current.get(titleOf(one))));
   const annotations = { ...imageAnnotations(wanted, installation), ...(target && { [targetAnnotation]: target }) };

@@ -5,6 +5,7 @@ import { CustomResourceDefinition, type Kind } from '@k8sop/builders/kinds';
 import { CommandError } from '../command-error.ts';
 import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
+import { foreignCrdLoss } from './foreign-crd.ts';
 import { immutableChange } from './immutable-fields.ts';
 import { type Installation, isCrd, isOfK8sop, nameOf, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
@@ -21,13 +22,21 @@ export const targetAnnotation = 'k8sop.dev/target';
 const rejection = (message: string): CommandError => new CommandError('DEPLOY_REJECTED', message);
 
 /** @throws CommandError `DEPLOY_REJECTED` */
-export async function assertDeployable(release: Release, installation: Installation, cluster: Cluster): Promise<void> {
+export async function assertDeployable(
+  release: Release,
+  installation: Installation,
+  cluster: Cluster,
+  force: boolean,
+): Promise<void> {
   const { current, dropped } = installation;
   const name = nameOf(release.workload);
   const foreign = installation.workloads.find(
     (one) => !isOfK8sop(one) && !isOfOwnChart(one) && !one.metadata.labels?.[inventoryLabel],
   );
   if (foreign !== undefined) throw rejection(`${titleOf(foreign)} belongs to another program; pass another --name`);
+  // This comes before each refusal whose advice would replace that CRD.
+  const loss = force ? undefined : foreignCrdLoss(release, installation, cluster);
+  if (loss !== undefined) throw rejection(`nothing was changed, because ${loss}`);
   assertOurs([...current.values(), ...dropped], name, 'deploy', cluster);
   assertTarget(installation.workloads, cluster);
   const terminating = [...current.values()].find((one) => one.metadata.deletionTimestamp && !isWorkload(one));

@@ -3,8 +3,10 @@
  * it. Pure.
  */
 import { groupOf } from '@k8sop/builders/internal';
+import { kindOf } from '@k8sop/builders/kinds';
+import { requestOf } from '../../client/status-body.ts';
 import { isDenied, isObjectMissing, isStatusError } from '../../client/status-error.ts';
-import type { ResourceKind } from '../../object/resource-kind.ts';
+import { isSameKind, type ResourceKind, resourceName } from '../../object/resource-kind.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import { includesGroup } from '../kinds-in.ts';
 import { lacksStatusFields } from '../status/status-writer.ts';
@@ -20,9 +22,7 @@ export function hintFor(error: Error, spec: Declarations): string | undefined {
   if (lacksStatusFields(error)) {
     return 'set them with ctx.setStatus({ …, conditions: […] }), which writes both, or make them optional in the CRD';
   }
-  if (isStatusError(error, 404) && !isObjectMissing(error)) {
-    return 'the API server does not serve this kind or version; for a custom resource, check that its CRD exists, serves this version, and has the conditions NamesAccepted and Established';
-  }
+  if (isStatusError(error, 404) && !isObjectMissing(error)) return notServedRemedy(requestOf(error) ?? '', spec);
   // A write to /scale names autoscaling/v1, which no migration fixes.
   if (isStatusError(error) && /convert CR to an invalid group\/version: (?!autoscaling\/)/.test(error.message)) {
     return 'the object has a managedFields entry of a version that its CRD no longer has; run k8sop migrate to remove such entries';
@@ -31,6 +31,22 @@ export function hintFor(error: Error, spec: Declarations): string | undefined {
     return 'the API server no longer accepts the credentials of this process; if its ServiceAccount was recreated, restart the pod';
   }
   return isStatusError(error, 403) ? rbacRemedy(error.message, spec) : undefined;
+}
+
+/** The API version and the plural in the path of a collection or an object. */
+const resourcePath = /\/apis\/([^/]+\/[^/]+)(?:\/namespaces\/[^/]+)?\/([^/]+)(?:\/[^/]+)?$/;
+
+function notServedRemedy(request: string, spec: Declarations): string {
+  const [, apiVersion, plural] = resourcePath.exec(request) ?? [];
+  const used = spec.extraRequests?.find(({ kind }) => kind.apiVersion === apiVersion && kind.plural === plural)?.kind;
+  const isCustom = used !== undefined && kindOf(used.apiVersion, used.kind) === undefined;
+  if (!isCustom || [spec, ...spec.owns, ...spec.watches].some(({ kind }) => isSameKind(kind, used))) {
+    return 'the API server does not serve this kind or version; for a custom resource, check that its CRD exists, serves this version, and has the conditions NamesAccepted and Established';
+  }
+  const problem = `the API server does not serve ${used.kind} in ${apiVersion}, and .uses() installs no CRD`;
+  const ofOwnKind =
+    'crd' in used ? `. If the kind is your own, .watches(${used.kind}, () => []) adds its CRD to the manifests` : '';
+  return `${problem}; install the project that provides ${resourceName(used)}, or in a test pass { kinds: [${used.kind}] }${ofOwnKind}`;
 }
 
 function rbacRemedy(message: string, spec: Declarations): string | undefined {

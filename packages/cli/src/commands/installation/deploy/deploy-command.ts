@@ -71,7 +71,7 @@ async function imageFor(release: Release, args: DeployArguments, cluster: Cluste
     session.print('image', manifests.image);
     return manifests.image;
   }
-  await assertDeployable(release, await readInstallation(release, cluster), cluster); // a build takes minutes
+  await assertDeployable(release, await readInstallation(release, cluster), cluster, args.force); // a build takes minutes
   const { engine, platform = await platformOfNodes(cluster, release.workload.spec.template.spec) } = build;
   const report = { onProgress: session.progress, onBuild: (line: string) => session.print('build', line) };
   const options = {
