@@ -1,13 +1,15 @@
-/** Pastes the commands that are printed for a stuck deletion, on a real control plane. It is not shared, because a conversion fails. */
+/** Follows the remedies and warnings that k8sop prints, on a real control plane. It is not shared, because a conversion fails. */
 import { readFile } from 'node:fs/promises';
-import { ConfigMap } from '@k8sop/builders';
+import { ConfigMap, Secret } from '@k8sop/builders';
 import { Pod } from '@k8sop/builders/kinds';
-import { Operator } from '@k8sop/operator';
+import { customResource, Operator, Type } from '@k8sop/operator';
 import { HttpKubeClient, openClusterAuth, systemClock } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { releaseOf } from '../../packages/cli/src/commands/installation/installation.ts';
 import { explainPod } from '../../packages/cli/src/commands/installation/pods.ts';
-import { signal } from '../../packages/cli/test/deployer.ts';
+import { signal, stepsFor } from '../../packages/cli/test/deployer.ts';
 import { convertedDatabase, databaseOperator } from '../../packages/operator/test/fixtures/databases.ts';
+import { captureWarnings } from '../../packages/operator/test/process-warnings.ts';
 import type { RunningOperator } from '../../packages/operator/test/running-operator.ts';
 import { adviceOf, UserProject } from '../harness/user-project.ts';
 import { operatorName, WebhookSite } from '../harness/webhook-site.ts';
@@ -21,21 +23,22 @@ async function remedyOf(replicas: readonly RunningOperator[], command: RegExp): 
   return String(command.exec(String(line?.['remedy'])));
 }
 
+const resources = new AsyncDisposableStack();
+let site: WebhookSite;
+let project: UserProject;
+
+beforeAll(async () => {
+  vi.stubEnv('K8SOP_WEBHOOK_NAME', operatorName);
+  vi.stubEnv('POD_NAMESPACE', operatorName);
+  vi.stubEnv('K8SOP_WEBHOOK_ADDRESS', '127.0.0.1:0');
+  site = resources.use(await WebhookSite.start('real'));
+  project = resources.use(await UserProject.create(await readFile(site.adminKubeconfig, 'utf8')));
+}, 180_000);
+afterAll(() => resources.disposeAsync(), 60_000);
+
+const create = (object: object) => project.paste(`echo '${JSON.stringify(object)}' | kubectl create -f -`);
+
 describe('the printed command', { timeout: 180_000 }, () => {
-  const resources = new AsyncDisposableStack();
-  let site: WebhookSite;
-  let project: UserProject;
-
-  beforeAll(async () => {
-    vi.stubEnv('K8SOP_WEBHOOK_NAME', operatorName);
-    vi.stubEnv('POD_NAMESPACE', operatorName);
-    vi.stubEnv('K8SOP_WEBHOOK_ADDRESS', '127.0.0.1:0');
-    site = resources.use(await WebhookSite.start('real'));
-    project = resources.use(await UserProject.create(await readFile(site.adminKubeconfig, 'utf8')));
-  }, 180_000);
-  afterAll(() => resources.disposeAsync(), 60_000);
-
-  const create = (object: object) => project.paste(`echo '${JSON.stringify(object)}' | kubectl create -f -`);
   const database = (name: string, size: string) => ({
     apiVersion: 'example.com/v1',
     kind: 'Database',
@@ -75,4 +78,62 @@ describe('the printed command', { timeout: 180_000 }, () => {
     await project.paste(await adviceOf(explainPod(pod, clusterOf({ client, clock: systemClock, signal }))));
     expect(await project.paste('kubectl get pods -o name')).toBe('');
   });
+});
+
+describe("another project's kind", { timeout: 180_000 }, () => {
+  const issuerWith = (spec: ReturnType<typeof Type.Object>) =>
+    customResource({ group: 'example.org', version: 'v1', kind: 'Issuer', spec });
+  const Issuer = issuerWith(Type.Object({ name: Type.String() }));
+
+  it('is named, with the way to install it, if it is only in .uses()', async () => {
+    const replicas = await site.deploy(
+      new Operator(Database).uses(Issuer, ['get']).reconcile(async (ctx) => void (await ctx.get(Issuer, 'a'))),
+    );
+    await vi.waitFor(
+      () => create({ apiVersion: 'example.com/v1', kind: 'Database', metadata: { name: 'a' }, spec: { size: '1Gi' } }),
+      60_000,
+    );
+    expect(await remedyOf(replicas, /does not serve Issuer.+/)).toContain(
+      'install the project that provides issuers.example.org',
+    );
+  });
+
+  it('keeps its CRD if a release types only some of its fields', async () => {
+    await create(issuerWith(Type.Object({ name: Type.String(), url: Type.String() })).crd());
+    await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: site.adminKubeconfig }) });
+    const operator = new Operator(ConfigMap).reconcile(async () => {}).watches(Issuer, () => []);
+    const steps = stepsFor(
+      releaseOf(await operator.manifests({ image: 'shop:1' })),
+      clusterOf({ client, clock: systemClock, signal }),
+    );
+    await expect(steps).rejects.toThrow(/would lose spec\.url\..*k8sop-manifests types/s);
+  });
+});
+
+it('true-cache: a validator sees all that its operator watches, with the generated RBAC', {
+  timeout: 180_000,
+}, async () => {
+  const Absent = { apiVersion: 'example.net/v1', kind: 'Absent', plural: 'absents', namespaced: true };
+  const key = { namespace: 'default', name: 'policy' };
+  const operator = new Operator(Database)
+    .reconcile(async () => {})
+    .owns({ kind: ConfigMap, labels: 'database', metadataOnly: false })
+    .watches(ConfigMap, () => [], { metadataOnly: false })
+    .watches(Secret, () => [])
+    .watches(Absent, () => [], { optional: true })
+    .validate(ConfigMap, { on: ['CREATE'], labels: 'probe' }, async ({ cache }) => {
+      const [policy, secret] = [await cache.get(ConfigMap, key), await cache.get(Secret, key)];
+      return { message: JSON.stringify([policy?.data, secret?.data, await cache.list(Absent)]) };
+    });
+  const warnings = captureWarnings();
+  await create(new ConfigMap('policy').data('frozen', 'yes'));
+  await create(new Secret('policy').data('frozen', 'yes'));
+  await site.deploy(operator);
+  const probe = () =>
+    site.admin.create(
+      '/api/v1/namespaces/default/configmaps?dryRun=All',
+      new ConfigMap('a').label('probe', 'yes').toJSON(),
+    );
+  await vi.waitFor(() => expect(probe()).rejects.toThrow(/frozen.+yes.+,null,\[\]/), 60_000);
+  expect(warnings).toEqual([expect.stringMatching(/^K8SOP_MISSING_DATA: .*Secret/)]);
 });

@@ -39,7 +39,10 @@ const listLibraries: Plugin = {
 
 export default defineConfig([
   {
-    ...packageBuild({ folder: import.meta.dirname, entry: { index: 'src/index.ts', testing: 'src/testing/index.ts' } }),
+    ...packageBuild({
+      folder: import.meta.dirname,
+      entry: { index: 'src/index.ts', internal: 'src/internal.ts', testing: 'src/testing/index.ts' },
+    }),
     clean: ['!parts/**'],
     noExternal: builtIn,
     esbuildPlugins: [importParts],

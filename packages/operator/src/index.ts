@@ -12,6 +12,7 @@ export type {
   ProcessSettings,
   RunOptions,
   Use,
+  UsedVerb,
   UseOptions,
   Verb,
 } from './operator-settings.ts';

@@ -73,6 +73,12 @@ export type Verb =
   /** Of roles: to write some that grant more than the operator may do. */
   | 'escalate';
 
+/** Verbs that the API server checks while it admits another request. No request has them. */
+export const admissionVerbs: readonly UsedVerb[] = ['bind', 'escalate', 'use', 'approve', 'sign', 'impersonate'];
+
+/** A verb for a kind that `.uses()` names: also those of security policies, certificate signers and identities. */
+export type UsedVerb = Verb | 'use' | 'approve' | 'sign' | 'impersonate';
+
 /** Narrows what {@link Operator.uses} declares. */
 export interface UseOptions {
   /** Such as `scale` of Deployments, or `eviction` of Pods. @default the objects themselves */
@@ -91,7 +97,7 @@ export interface Use extends UseOptions {
 export interface DeployedSpec extends LimitedSpec, AdmissionHandlers {
   /** The argument of `.named()`. */
   readonly label?: string;
-  readonly uses?: readonly Use[];
+  readonly uses?: readonly (Omit<Use, 'verbs'> & { readonly verbs: readonly UsedVerb[] })[];
   readonly usedGroups?: readonly (KindsIn & UseOptions & { readonly verbs: readonly string[] })[];
   /** For a warning: the calls of an operator that have no effect, because a `Manager` runs it. */
   readonly ignoredCalls?: readonly string[];

@@ -8,6 +8,8 @@ import {
   ConsistentWriter,
   HttpKubeClient,
   type KubeConfigLike,
+  type Informer,
+  type KubeObject,
   type Logger,
   Manager as RuntimeManager,
   observeWrites,
@@ -36,7 +38,7 @@ import {
 } from './operator-settings.ts';
 import { openDefaultLogger } from './default-logger.ts';
 import { exitOnUnhandledSignals, stopOnSignals } from './process-signals.ts';
-import { cachedWithoutController, hasWebhooks, reconciles, type RunningWebhooks } from './webhooks/webhook-needs.ts';
+import { declaredInformers, hasWebhooks, reconciles, type RunningWebhooks } from './webhooks/webhook-needs.ts';
 import { warnOfDiscardedCalls } from './discarded-calls.ts';
 import { checkLimits } from './operator-limits.ts';
 
@@ -207,9 +209,13 @@ async function runElected(
       readyChecks: serving === undefined ? [crdSchemas.check, ...readyChecks] : readyChecks,
       serving,
       onStarted: () => {
-        for (const cached of controllers.flatMap(({ spec }) => cachedWithoutController(spec)))
-          informers.acquire(cached);
-        settings.webhooks?.attach({ client: ports.client, informers });
+        const ownInformers = new Map<string, readonly Informer<KubeObject>[]>();
+        // This shares the informers of a running controller, and starts those of an operator that has none.
+        for (const { spec } of controllers) {
+          const own = declaredInformers(spec).map((declared) => informers.acquire(declared).informer);
+          ownInformers.set(spec.name, own);
+        }
+        settings.webhooks?.attach({ client: ports.client, informers, ownInformers });
       },
       pages,
       ...(drainTimeoutMs === undefined ? {} : { drainTimeoutMs }),

@@ -3,7 +3,7 @@ import { ClusterRole, Namespace, PolicyRule, Role } from '@k8sop/builders';
 import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
 import { groupOf } from '@k8sop/builders/internal';
 import type { AnyKind } from '@k8sop/runtime';
-import type { DeployedSpec, Verb } from '../operator-settings.ts';
+import { admissionVerbs, type DeployedSpec, type UsedVerb } from '../operator-settings.ts';
 import { reconciles } from '../webhooks/webhook-needs.ts';
 import { isDefinedKind } from '../webhooks/defined-kind.ts';
 
@@ -12,13 +12,13 @@ export interface Permission {
   readonly group: string;
   /** `webapps`, `webapps/status` */
   readonly resource: string;
-  readonly verbs: readonly Verb[];
+  readonly verbs: readonly UsedVerb[];
   readonly names: readonly string[];
   /** Undefined: all namespaces. */
   readonly namespaces: readonly string[] | undefined;
 }
 
-const order: readonly Verb[] = [
+const order: readonly UsedVerb[] = [
   'get',
   'list',
   'watch',
@@ -27,11 +27,10 @@ const order: readonly Verb[] = [
   'patch',
   'delete',
   'deletecollection',
-  'bind',
-  'escalate',
+  ...admissionVerbs,
 ];
 
-const ownedVerbs: readonly Verb[] = ['get', 'list', 'watch', 'create', 'patch'];
+const ownedVerbs: readonly UsedVerb[] = ['get', 'list', 'watch', 'create', 'patch'];
 
 /** One role for the whole cluster, and one for each namespace that an operator names; none without rules. */
 export function rolesOf(specs: readonly DeployedSpec[], name: string): readonly (ClusterRole | Role)[] {
@@ -56,7 +55,7 @@ export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
     of.namespaced && namespaces.length > 0 ? namespaces : undefined;
   const permission = (
     of: AnyKind,
-    verbs: readonly Verb[],
+    verbs: readonly UsedVerb[],
     subresource = '',
     names: readonly string[] = [],
   ): Permission => ({
@@ -81,9 +80,11 @@ export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
   });
   // A request to /scale holds only the replicas, so its validation reads the object.
   const ofScale = spec.validators !== undefined && isDefinedKind(kind) ? [permission(kind, ['get'])] : [];
+  const ofUses = uses.map(({ kind: used, verbs, subresource, names }) => permission(used, verbs, subresource, names));
   if (!reconciles(spec)) {
     const cached = [...(isDefinedKind(kind) ? [permission(kind, ['list', 'watch'])] : []), ...ofWatches];
-    return cached.length === 0 ? [] : [...cached, ...ofScale, ...ofNamespaces];
+    const ofCache = cached.length === 0 ? [] : [...cached, ...ofScale, ...ofNamespaces];
+    return [...ofCache, ...groupPermissionsOf(spec), ...ofUses];
   }
   const writesConditions = spec.degradedCondition === true || earlier?.conditions !== undefined;
   const hasStatus = writesConditions || ('statusSubresource' in kind && kind.statusSubresource === true);
@@ -113,7 +114,7 @@ export function permissionsOf(spec: DeployedSpec): readonly Permission[] {
     ...groupPermissionsOf(spec),
     ...ofNamespaces,
     ...ofWatches,
-    ...uses.map(({ kind: used, verbs, subresource, names }) => permission(used, verbs, subresource, names)),
+    ...ofUses,
     {
       group: 'events.k8s.io',
       resource: 'events',

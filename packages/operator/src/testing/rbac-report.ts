@@ -5,7 +5,7 @@ import { groupOf } from '@k8sop/builders/internal';
 import { type AnyKind, includesGroup } from '@k8sop/runtime';
 import { declarationOf, type MissingUse, usesCall } from '../manifests/missing-declarations.ts';
 import { type Permission, permissionsOf } from '../manifests/rbac.ts';
-import type { DeployedSpec, Verb } from '../operator-settings.ts';
+import { admissionVerbs, type DeployedSpec, type UsedVerb } from '../operator-settings.ts';
 
 /** The result of `t.rbac()`. */
 export interface RightsReport {
@@ -19,11 +19,8 @@ export interface RightsReport {
 interface Act extends Pick<TracedRequest, 'namespace' | 'name'> {
   readonly group: string;
   readonly resource: string;
-  readonly verb: Verb;
+  readonly verb: UsedVerb;
 }
-
-/** The API server checks these verbs when it authorizes a write of a role or a binding. No request has them. */
-const unseen: readonly Verb[] = ['bind', 'escalate'];
 
 /** `requests`: all that the operator sent. */
 export function reportRbac(specs: readonly DeployedSpec[], requests: readonly TracedRequest[]): RightsReport {
@@ -55,7 +52,7 @@ function actsOf(request: TracedRequest): readonly Act[] {
     name: request.name ?? selected,
     group: group.join('.'),
     resource,
-    verb: request.verb as Verb,
+    verb: request.verb as UsedVerb,
   };
   return request.verb === 'patch' && request.code === 201 ? [act, { ...act, verb: 'create' }] : [act];
 }
@@ -104,14 +101,14 @@ function missingCalls(
 }
 
 function unusedCalls({ owns, uses = [] }: DeployedSpec, acts: readonly Act[]): readonly string[] {
-  const did = (kind: AnyKind, verb: Verb, subresource?: string): boolean => {
+  const did = (kind: AnyKind, verb: UsedVerb, subresource?: string): boolean => {
     const resource = [kind.plural, subresource].filter(Boolean).join('/');
     return acts.some((act) => act.verb === verb && act.group === groupOf(kind.apiVersion) && act.resource === resource);
   };
   return [
     ...owns.filter(({ kind }) => !did(kind, 'patch')).map(({ kind }) => `.owns(${kind.kind})`),
     ...uses.flatMap(({ kind, verbs, subresource }) => {
-      const idle = verbs.filter((verb) => !unseen.includes(verb) && !did(kind, verb, subresource));
+      const idle = verbs.filter((verb) => !admissionVerbs.includes(verb) && !did(kind, verb, subresource));
       return idle.length === 0 ? [] : [usesCall({ kind: kind.kind, verbs: idle, subresource })];
     }),
   ];

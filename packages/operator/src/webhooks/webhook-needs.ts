@@ -1,6 +1,7 @@
 /** Which webhooks an operator has. Every operator loads this file; the rest of the folder loads only if it finds any. */
 import {
   type ControllerSpec,
+  type Informer,
   informerOfWatch,
   type InformerRegistry,
   type InformerSpec,
@@ -9,6 +10,7 @@ import {
   type ManagerOptions,
   type ResourceKind,
 } from '@k8sop/runtime';
+import { informerOfPrimaries } from '@k8sop/runtime/internal';
 import type { Election } from '../leader-election/election.ts';
 import type { Defaulter, Validator } from './admission/admission-handlers.ts';
 import type { AdmissionRule } from './admission/admission-rule.ts';
@@ -29,6 +31,8 @@ export type WebhookSpec = ControllerSpec & AdmissionHandlers;
 export interface OperatorAccess {
   readonly client: KubeClient;
   readonly informers: InformerRegistry;
+  /** By the name of a controller, the informers of the kinds that it reconciles, owns or watches. */
+  readonly ownInformers: ReadonlyMap<string, readonly Informer<KubeObject>[]>;
 }
 
 /** Webhooks that are being served, as the running operator sees them. */
@@ -56,9 +60,10 @@ export function reconciles(spec: WebhookSpec): boolean {
   return spec.webhooksOnly !== true;
 }
 
-/** What an operator without a reconcile function caches for its handlers: the kinds that it watches, and its own if it installs the CRD. */
-export function cachedWithoutController(spec: WebhookSpec): readonly InformerSpec<KubeObject>[] {
-  if (reconciles(spec)) return [];
-  const { kind: own, watches } = spec;
-  return [...(isDefinedKind(own) ? [{ kind: own }] : []), ...watches].map((watched) => informerOfWatch(spec, watched));
+/** What an operator caches for its handlers. Without a reconcile function, its own kind is cached only if it installs the CRD. */
+export function declaredInformers(spec: WebhookSpec): readonly InformerSpec<KubeObject>[] {
+  const { kind, owns, watches } = spec;
+  const others = [...owns, ...watches].map((declared) => informerOfWatch(spec, declared));
+  if (reconciles(spec)) return [informerOfPrimaries(spec), ...others];
+  return isDefinedKind(kind) ? [informerOfWatch(spec, { kind }), ...others] : others;
 }

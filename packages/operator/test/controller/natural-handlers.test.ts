@@ -160,7 +160,7 @@ describe('a Secret that is cached without its data', () => {
       .owns(Secret)
       .index(Secret, 'keys', ({ data }) => Object.keys(data ?? {}));
   it.each([
-    ['a map function', () => apps().watches(Secret, ({ object }) => (object.type === 'x' ? [shop] : [])), missing],
+    ['a map function', () => apps().watches(Secret, ({ object }) => [shop].filter(() => object.type === 'x')), missing],
     ['an index', indexed, missing],
     ['an index that another watch serves', () => indexed().watches(Secret, () => [], { metadataOnly: false }), []],
   ])('is read by %s', async (_, operator, warnings) => {

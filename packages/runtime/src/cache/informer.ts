@@ -67,6 +67,8 @@ export interface Informer<T extends KubeObject> {
    * with the name, the one that `controller` declared is used, otherwise the first.
    */
   byIndex(index: string, value: string, controller?: string): readonly T[];
+  /** Whether any controller has declared the index. */
+  hasIndex?(index: string): boolean;
   /**
    * Adds an index, over present objects too. Declaring a name again is ignored, but another `controller` gets an index of its own.
    */

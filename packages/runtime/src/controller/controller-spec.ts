@@ -222,6 +222,18 @@ export const CONTROLLER_DEFAULTS = {
   errorRequeueMs: 60_000,
 } as const;
 
+/** The informer of the objects that the controller reconciles. */
+export function informerOfPrimaries(spec: ControllerSpec): InformerSpec<KubeObject> {
+  const { kind, labelSelector, fieldSelector } = spec;
+  return {
+    kind,
+    metadataOnly: false,
+    ...namespacesOf(spec, kind),
+    ...(labelSelector === undefined ? {} : { labelSelector }),
+    ...(fieldSelector === undefined ? {} : { fieldSelector }),
+  };
+}
+
 /** The informer of an owned or watched kind. */
 export function informerOfWatch(
   spec: Pick<ControllerSpec, 'namespaces' | 'namespaceSelector'>,

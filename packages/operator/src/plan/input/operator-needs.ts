@@ -46,6 +46,8 @@ export interface OperatorNeeds {
 /** Requests that look like objects, but are not stored. Events are stored, but do not affect a plan. */
 const neverCopied = /^Event$|Review$|^Binding$|^Eviction$|^TokenRequest$/;
 
+const verbsWithoutObject = new Set(['use', 'approve', 'sign', 'impersonate']);
+
 export async function operatorNeeds(operator: PlannedOperator, options: DeployOptions = {}): Promise<OperatorNeeds> {
   const specs: readonly DeployedSpec[] = partsOf(operator).controllers.map(({ spec }) => spec);
   const { objects } = await operator.manifests(options);
@@ -113,7 +115,10 @@ function needsOf(spec: DeployedSpec): readonly NeededKind[] {
       need(kind, { required: optional !== true, ...(own === undefined ? {} : { namespaces: own }) }),
     ),
     ...(spec.namespaceSelector === undefined ? [] : [need(Namespace, {})]),
-    ...uses.map(({ kind, names = [] }) => need(kind, { names })),
+    // A signer or a user is no object that could be copied.
+    ...uses
+      .filter(({ verbs }) => !verbs.every((verb) => verbsWithoutObject.has(verb)))
+      .map(({ kind, names = [] }) => need(kind, { names })),
   ];
 }
 

@@ -21,7 +21,7 @@ import { isOwnedBy } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, resourceName, type ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Advice } from '../diagnostics/advice.ts';
-import { listIndexed } from './cached-objects.ts';
+import { listIndexed } from './cache-view.ts';
 import type { AnyKind, ListOptions, ReadOptions } from './context.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
 import { type ControllerSpec, isOptionalKind } from '../controller-spec.ts';

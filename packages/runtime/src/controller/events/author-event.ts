@@ -1,4 +1,5 @@
 /** The arguments of `ctx.event` and `ctx.warning` as an event. The argument of a `.catch()` is `any`, so they can have any type. Pure. */
+import { isObject } from '@k8sop/builders/internal';
 import { isError } from '../../redaction/map-errors.ts';
 import { redactError } from '../../redaction/redact-error.ts';
 import { messageWithCauses } from '../diagnostics/failure-message.ts';
@@ -18,7 +19,7 @@ function failureText(value: unknown): string {
   const redacted = redactError(value);
   if (isError(redacted)) return messageWithCauses(redacted);
   try {
-    return scalarText((Object(redacted) as Partial<Error>).message);
+    return isObject(redacted) ? scalarText(redacted['message']) : '';
   } catch {
     return ''; // a getter threw
   }

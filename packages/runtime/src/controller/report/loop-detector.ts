@@ -16,7 +16,7 @@ import type { Logger } from '../../logger.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyTextOf, parseKey } from '../../object/object-key.ts';
 import { briefDelayMs, isOfOthers, loopId } from '../../queue/event-delay.ts';
-import { isEventOf, type Trigger } from '../../queue/trigger.ts';
+import { isEventOf } from '../../queue/trigger.ts';
 import type { QueueItem, WorkQueue } from '../../queue/work-queue.ts';
 import type { Undone } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';

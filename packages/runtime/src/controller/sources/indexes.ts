@@ -51,8 +51,8 @@ export class Indexes {
   #valuesOf({ name, values }: IndexedKind, object: KubeObject): readonly string[] {
     try {
       const found = values(object);
-      // The type admits a string, as an iterable of its characters.
-      return typeof found === 'string' && found !== '' ? [found] : [...found];
+      if (typeof found !== 'string') return [...found];
+      return found === '' ? [] : [found]; // the type admits a string, as an iterable of its characters
     } catch (error) {
       if (!this.#broken.has(name)) {
         const fields = { index: name, key: keyTextOf(object), err: error };
