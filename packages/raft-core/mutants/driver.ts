@@ -69,7 +69,7 @@ export const driverMutants: readonly Mutant[] = [
     name: 'a repeated session command is applied again',
     rule: 'pitfall command applied twice',
     within: 'ApplyLoop.#plan',
-    find: "if (verdict.type === 'repeated') return { entry, repeated: session };",
+    find: "if (verdict.type === 'repeated') return { entry, repeated: verdict.last };",
     replace: '',
     test: [driver, 'applies a session command once'],
   },

@@ -5,9 +5,12 @@
 import { isOpenedId, type Session } from './command-envelope.ts';
 
 /** What to do with a command: apply it, return its cached result, or reject it because the result is gone. */
-export type SessionVerdict = { readonly type: 'fresh' } | { readonly type: 'repeated' } | { readonly type: 'expired' };
+export type SessionVerdict =
+  | { readonly type: 'fresh' | 'repeated'; readonly last: LastResult }
+  | { readonly type: 'expired' };
 
-interface LastResult {
+/** A block keeps it until its results are known, because a later command of that block may replace it in the table. */
+export interface LastResult {
   readonly sequence: number;
   result: Uint8Array;
 }
@@ -33,26 +36,16 @@ export class SessionTable {
     return false;
   }
 
-  /** Classifies a command, and records a fresh one as the client's last; `record` adds the result. */
+  /** Classifies a command, and records a fresh one as the client's last; the caller adds the result. */
   admit({ clientId, sequence }: Session): SessionVerdict {
     const last = this.#results.get(clientId);
-    if (last !== undefined && last.sequence === sequence) return { type: 'repeated' };
+    if (last !== undefined && last.sequence === sequence) return { type: 'repeated', last };
     if (last === undefined ? sequence !== 1 : sequence < last.sequence) return { type: 'expired' };
     this.#results.delete(clientId);
-    this.#results.set(clientId, { sequence, result: nothing });
+    const fresh = { sequence, result: nothing };
+    this.#results.set(clientId, fresh);
     if (this.#results.size > this.#maxSessions) this.#evictOldest();
-    return { type: 'fresh' };
-  }
-
-  /** The client's last result; empty when it is no longer known. */
-  resultOf({ clientId }: Session): Uint8Array {
-    return this.#results.get(clientId)?.result ?? nothing;
-  }
-
-  /** Caches the result of an admitted command. */
-  record({ clientId, sequence }: Session, result: Uint8Array): void {
-    const last = this.#results.get(clientId);
-    if (last?.sequence === sequence) last.result = result;
+    return { type: 'fresh', last: fresh };
   }
 
   /** Bytes for a snapshot: `count u32`, then `id length u8, id, sequence f64, result length u32, result` each. */

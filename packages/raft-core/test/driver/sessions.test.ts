@@ -117,6 +117,16 @@ describe.each([
   { kind: 'an opened session', idOf: (driver: RaftDriver) => outcomeOf(driver.openSession()) },
   { kind: "a session with the client's own id", idOf: async () => 'till' },
 ])('$kind', ({ idOf }) => {
+  it('returns the first result of each retry that is applied in one block with later commands', async () => {
+    const { driver } = await world.three();
+    const clientId = await idOf(driver);
+    await pay(driver, clientId, 1);
+    const sequences = [1, 2, 2, 3, 3];
+    const block = sequences.map((sequence) => driver.propose(payment, { session: { clientId, sequence } }));
+    const outcomes = await outcomeOf(Promise.all(block));
+    expect(outcomes.map(({ result }) => result[0])).toEqual(sequences);
+  });
+
   it('does not apply an older sequence number again', async () => {
     const leader = await world.three();
     const id = await idOf(leader.driver);
