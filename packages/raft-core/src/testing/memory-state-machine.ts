@@ -33,6 +33,9 @@ export class MemoryStateMachine implements StateMachine {
 async function* framed(commands: readonly Uint8Array[]): AsyncIterable<Uint8Array> {
   for (const command of commands) {
     const size = command.byteLength;
-    yield Uint8Array.of(size >> 16, (size >> 8) & 255, size & 255, ...command);
+    const frame = new Uint8Array(3 + size);
+    frame.set([size >> 16, (size >> 8) & 255, size & 255]);
+    frame.set(command, 3);
+    yield frame;
   }
 }

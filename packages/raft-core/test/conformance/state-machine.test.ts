@@ -9,6 +9,15 @@ stateMachineSuite(
   { create: () => new MemoryStateMachine(), command, stateOf: ({ commands }) => [...commands] },
 );
 
+it('MemoryStateMachine restores its snapshot of a 200 kB command', async () => {
+  const data = Uint8Array.from({ length: 200_000 }, (_, at) => at % 251);
+  const original = new MemoryStateMachine();
+  await original.apply([{ index: 1, term: 1, data }]);
+  const restored = new MemoryStateMachine();
+  await restored.restore(original.snapshot());
+  expect(restored.commands.map((bytes) => Buffer.compare(bytes, data))).toEqual([0]);
+});
+
 class LazyCounter implements StateMachine {
   readonly concurrentSnapshots: boolean;
   count = 0;

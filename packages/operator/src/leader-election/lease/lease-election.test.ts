@@ -145,6 +145,28 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
+  it.each([
+    { write: 'create', sentAtMs: 0 },
+    { write: 'jsonPatch', sentAtMs: 2_000 },
+  ] as const)(
+    'counts its validity from the request of a slow $write, not from the response',
+    async ({ write, sentAtMs }) => {
+      const scene = new Scene();
+      const slowWrite = async (...request: unknown[]): Promise<unknown> => {
+        const response: unknown = await Reflect.apply(scene.api.client[write], undefined, request);
+        await sleep(scene.clock, 1_500, new AbortController());
+        return response;
+      };
+      const client = Object.assign({}, scene.api.client, { [write]: slowWrite });
+      const a = await scene.candidate(client);
+      await scene.clock.advanceAsync(0);
+      await scene.clock.advanceAsync(sentAtMs + 1_500);
+      expect(a.election.gate.current?.remainingMs()).toBe(8_500);
+      Object.assign(client, scene.api.client);
+      await a.stop();
+    },
+  );
+
   it('expires 10 s after the last successful renewal, and resumes in the same term', async () => {
     const scene = new Scene();
     const a = await scene.candidate();
