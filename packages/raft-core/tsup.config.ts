@@ -4,6 +4,11 @@ import { packageBuild } from '../../scripts/release/package-build.ts';
 export default defineConfig(
   packageBuild({
     folder: import.meta.dirname,
-    entry: { index: 'src/index.ts', node: 'src/node/index.ts', testing: 'src/testing/index.ts' },
+    entry: {
+      index: 'src/index.ts',
+      internal: 'src/internal.ts',
+      node: 'src/node/index.ts',
+      testing: 'src/testing/index.ts',
+    },
   }),
 );

@@ -6,12 +6,18 @@ import type { StoredState } from '../ports/log-store.ts';
 /** The cluster id from the first write of a restore until its last. */
 export const unfinishedClusterId = '(unfinished restore)';
 
+const restoredMark = '/restored-in-term-';
 const foreignMembersPrefix = /^\(saw ([\d,]+)\)/;
 /** With more ids, the cluster id might not fit into a hello. */
 const maxForeignMembers = 8;
 
 export function restoredClusterId(restoreId: string, term: Term): string {
   return `${restoreId}${suffixOf(term)}`;
+}
+
+/** Whether the cluster began with a restore, however long ago. */
+export function isRestoredCluster(clusterId: string): boolean {
+  return clusterId.includes(restoredMark);
 }
 
 /** True until the restored node's first campaign, which raises its term. No other member is ever in the term of the restore. */
@@ -44,5 +50,5 @@ export function assertRestoreFinished({ identity }: StoredState): void {
 }
 
 function suffixOf(term: Term): string {
-  return `/restored-in-term-${term}`;
+  return `${restoredMark}${term}`;
 }

@@ -15,6 +15,7 @@ import {
   RaftError,
   type RaftStatus,
 } from '@k8sop/raft-core';
+import { OncePerMinute } from '@k8sop/raft-core/internal';
 import { onlyVoterLimitMs, recreateWaitMs } from '../bootstrap/bootstrap-rule.ts';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import {
@@ -51,7 +52,6 @@ const evenForMs = 5_000;
 const recordIntervalMs = 10_000;
 const recordRetryMs = 2_000;
 const liveWithinMs = 2_000;
-const repeatProblemMs = 60_000;
 
 /**
  * Resolves once a quorum, asked after the call, still follows this node as leader with exactly these voters in force.
@@ -76,6 +76,7 @@ export async function confirmVoters(
 export class MembershipLoop {
   readonly #options: MembershipLoopOptions;
   readonly #clock: Clock;
+  readonly #limiter: OncePerMinute;
   #cancelTimer: (() => void) | undefined;
   #stopped = false;
   /** Changes run one after the other, whichever caller requests them. */
@@ -91,11 +92,11 @@ export class MembershipLoop {
   #displacedUntilMs = Number.NEGATIVE_INFINITY;
   /** The members seen last, and since when; infinity once an even number has been reported. */
   #members = { ordinals: '', sinceMs: 0 };
-  #reported = { problem: '', atMs: 0 };
 
   constructor(options: MembershipLoopOptions) {
     this.#options = options;
     this.#clock = options.clock ?? monotonicClock;
+    this.#limiter = new OncePerMinute(this.#clock);
   }
 
   start(): void {
@@ -239,10 +240,7 @@ export class MembershipLoop {
 
   /** Reports the same problem at most once a minute: a failing write of the ConfigMap is retried twice a second. */
   #report(problem: string): void {
-    const nowMs = this.#clock.nowMs();
-    if (problem === this.#reported.problem && nowMs - this.#reported.atMs < repeatProblemMs) return;
-    this.#reported = { problem, atMs: nowMs };
-    this.#options.problem(problem);
+    this.#limiter.run(problem, () => this.#options.problem(problem));
   }
 
   /** Warns once per membership, and not while replicas come or go. Of two pods, one votes and one stands by. */

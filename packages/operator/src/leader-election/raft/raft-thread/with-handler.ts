@@ -24,6 +24,7 @@ function passing(handler: TransportHandler): TransportHandler {
     receive: (message, sender) => handler.receive(message, sender),
     peerUnreachable: (id, reason) => handler.peerUnreachable(id, reason),
     receiveSnapshot: (offer, sender) => handler.receiveSnapshot(offer, sender),
+    problem: (message) => handler.problem?.(message),
     identify: () => handler.identify(),
     join: (request) => handler.join(request),
   };
