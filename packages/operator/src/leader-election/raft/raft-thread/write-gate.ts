@@ -3,6 +3,14 @@
  *
  * A new cluster has one voter until the others are promoted, so its first writes wait for that. The wait is bounded, because a pod
  * that is never scheduled must not stop the rest. Only the process that bootstrapped waits: otherwise each restart would wait again.
+ *
+ * | Phase     | This process                        | A write during a shortage of voters | Leaves on                                      |
+ * |-----------|-------------------------------------|-------------------------------------|------------------------------------------------|
+ * | `new`     | has never led                       |                                     | leadership → `forming`                         |
+ * | `forming` | has led only as the only voter      | waits, and is then reported         | a write → `written`; other voters → `formed`   |
+ * | `written` | has also acknowledged a write       | is reported if the shortage lasts   | other voters → `formed`                        |
+ * | `formed`  | has led other voters                | is reported if the shortage lasts   |                                                |
+ * | `closed`  | has stopped its driver in any phase | is rejected                         | never                                          |
  */
 import { assertBytes, type CallOptions, type Clock, type RaftDriver, RaftError } from '@k8sop/raft-core';
 
@@ -23,22 +31,28 @@ export interface WriteGateOptions {
 const promotionLimitMs = 15_000;
 const pollMs = 20;
 
+type Phase =
+  | { readonly type: 'new' | 'written' | 'formed' | 'closed' }
+  | { readonly type: 'forming'; readonly sinceMs: number };
+
+/** A period in which this leader is the only voter, although more are wanted. */
+interface Shortage {
+  readonly sinceMs: number;
+  writes: 'none' | 'unreported' | 'reported';
+}
+
 export class WriteGate {
   readonly #options: WriteGateOptions;
   /** Each function proposes one write. They are in the order of the calls. */
   readonly #waiting = new Set<() => void>();
   #cancelPoll: (() => void) | undefined;
-  #firstLedAtMs: number | undefined;
-  #isForming = true;
-  #hasWritten = false;
-  #isClosed = false;
-  /** The current period in which this leader is the only voter, although more are wanted. */
-  #shortage: { readonly sinceMs: number; hasWrite: boolean; isReported: boolean } | undefined;
+  #phase: Phase = { type: 'new' };
+  #shortage: Shortage | undefined;
 
   constructor(options: WriteGateOptions) {
     this.#options = options;
     void options.driver.closed.then(() => {
-      this.#isClosed = true;
+      this.#phase = { type: 'closed' };
       this.#poll();
     });
   }
@@ -53,6 +67,7 @@ export class WriteGate {
 
   /** Reads the voters. Call it at each renewal of the lease. */
   observe(): void {
+    if (this.#phase.type === 'closed') return;
     const { driver, clock, wantedVoters } = this.#options;
     const { role, configuration } = driver.status();
     const nowMs = clock.nowMs();
@@ -60,28 +75,28 @@ export class WriteGate {
       this.#shortage = undefined;
       return;
     }
-    this.#firstLedAtMs ??= nowMs;
+    if (this.#phase.type === 'new') this.#phase = { type: 'forming', sinceMs: nowMs };
     // A joint configuration elects no leader without its only outgoing voter.
     const isOnlyVoter = configuration.voters.length === 1 || configuration.outgoing.length === 1;
-    this.#isForming &&= isOnlyVoter;
-    if (!isOnlyVoter || wantedVoters({ isForming: this.#isForming }) <= 1) {
+    if (!isOnlyVoter) this.#phase = { type: 'formed' };
+    if (!isOnlyVoter || wantedVoters({ isForming: this.#phase.type !== 'formed' }) <= 1) {
       this.#shortage = undefined;
       return;
     }
-    this.#shortage ??= { sinceMs: nowMs, hasWrite: false, isReported: false };
+    this.#shortage ??= { sinceMs: nowMs, writes: 'none' };
     // Scaling and rolling restarts pass through one voter, so later writes are reported only if that lasts.
     if (nowMs - this.#shortage.sinceMs >= promotionLimitMs) this.#reportOneCopy();
   }
 
   get #isFirstWrite(): boolean {
-    return this.#isForming && !this.#hasWritten;
+    return this.#phase.type === 'new' || this.#phase.type === 'forming';
   }
 
   get #mustWait(): boolean {
     const { clock, hasBootstrapped, isDisplaced } = this.#options;
-    if (!this.#isFirstWrite || this.#shortage === undefined || this.#firstLedAtMs === undefined) return false;
-    if (this.#isClosed || isDisplaced()) return false; // the write is rejected
-    return hasBootstrapped() && clock.nowMs() - this.#firstLedAtMs < promotionLimitMs;
+    if (this.#phase.type !== 'forming' || this.#shortage === undefined) return false;
+    if (isDisplaced()) return false; // the write is rejected
+    return hasBootstrapped() && clock.nowMs() - this.#phase.sinceMs < promotionLimitMs;
   }
 
   async #write(command: Uint8Array, options: CallOptions): Promise<Uint8Array> {
@@ -94,9 +109,11 @@ export class WriteGate {
       );
     }
     const { result } = await driver.propose(command, options);
-    if (this.#shortage !== undefined) this.#shortage.hasWrite = true;
-    if (this.#isFirstWrite) this.#reportOneCopy();
-    this.#hasWritten = true;
+    if (this.#shortage?.writes === 'none') this.#shortage.writes = 'unreported';
+    if (this.#isFirstWrite) {
+      this.#phase = { type: 'written' };
+      this.#reportOneCopy();
+    }
     return result;
   }
 
@@ -127,7 +144,7 @@ export class WriteGate {
     const { clock, stopping } = this.#options;
     this.#cancelPoll?.();
     if (this.#waiting.size === 0) return;
-    if (!this.#isClosed) this.observe();
+    this.observe();
     if (this.#mustWait && !stopping?.aborted) {
       this.#cancelPoll = clock.setTimer(pollMs, () => this.#poll());
       return;
@@ -137,8 +154,8 @@ export class WriteGate {
   }
 
   #reportOneCopy(): void {
-    if (this.#shortage?.hasWrite !== true || this.#shortage.isReported) return;
-    this.#shortage.isReported = true;
+    if (this.#shortage?.writes !== 'unreported') return;
+    this.#shortage.writes = 'reported';
     this.#options.problem(
       'this node is the only voter, so writes are acknowledged with one copy: start the other replicas',
     );
