@@ -36,3 +36,8 @@ export function nodeIdOf(ordinal: number): NodeId {
 export function ordinalOf(id: NodeId): number {
   return id - 1;
 }
+
+/** A node's name in messages, unless the option `nodeName` gives another. */
+export function defaultNodeName(id: NodeId): string {
+  return `node ${id}`;
+}

@@ -71,7 +71,7 @@ describe('duplicate ids', () => {
     const stop = new AbortController();
     const joining = duplicate.bootstrapOrJoin({ client: group.client, signal: stop.signal });
     const message = await group.problem(`asks to join as group-${taken}, but a running member has that id`);
-    expect(message).toContain('stop the new node');
+    expect(message).toContain('Stop the process that is not admitted');
     stop.abort(new Error('seen enough'));
     await expect(joining).rejects.toThrow('seen enough');
     expect(group.node(leader).cluster.members()).toEqual(before);

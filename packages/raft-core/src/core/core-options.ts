@@ -3,7 +3,7 @@ import { isUuid } from '../configuration.ts';
 import type { Entry, Timing } from '../entry.ts';
 import { RaftError } from '../errors.ts';
 import type { HardState } from '../hard-state.ts';
-import { isNodeId, type LogIndex, type NodeId } from '../ids.ts';
+import { defaultNodeName, isNodeId, type LogIndex, type NodeId } from '../ids.ts';
 import type { SnapshotRef } from '../snapshot.ts';
 import type { TraceSink } from './trace.ts';
 
@@ -71,11 +71,16 @@ export interface RaftCoreOptions {
   readonly timingFloor?: boolean;
   /** Assert the invariants of `raft-state.ts` after each step; for tests and simulation. @default false */
   readonly checkState?: boolean;
+  /** A node's name in errors. @default `node 3` for the id 3 */
+  readonly nodeName?: (id: NodeId) => string;
   readonly trace?: TraceSink;
 }
 
 /** All options filled in. */
-export type ResolvedCoreOptions = Required<Omit<RaftCoreOptions, 'trace' | 'stored' | 'nowMs' | 'timingFloor'>> & {
+export type ResolvedCoreOptions = Required<
+  Omit<RaftCoreOptions, 'trace' | 'stored' | 'nowMs' | 'timingFloor' | 'nodeName'>
+> & {
+  readonly nodeName?: (id: NodeId) => string;
   readonly timingFloor?: boolean;
   readonly trace: TraceSink | undefined;
 };
@@ -102,12 +107,18 @@ export function resolveCoreOptions(options: RaftCoreOptions): ResolvedCoreOption
     adaptiveTiming: options.adaptiveTiming ?? true,
     timingFloor: options.timingFloor ?? false,
     checkState: options.checkState ?? false,
+    ...(options.nodeName && { nodeName: options.nodeName }),
     trace: options.trace,
   };
   assertIdentity(resolved);
   assertRanges(resolved);
   assertTiming(resolved, resolved.tickMs);
   return Object.freeze(resolved);
+}
+
+/** A node's name in errors. */
+export function nameOf({ nodeName = defaultNodeName }: ResolvedCoreOptions, id: NodeId): string {
+  return nodeName(id);
 }
 
 /** No timing asks for longer vote promises, so no lease lasts longer. */

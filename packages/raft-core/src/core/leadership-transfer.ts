@@ -8,6 +8,7 @@
  */
 import { RaftError } from '../errors.ts';
 import type { NodeId } from '../ids.ts';
+import { nameOf } from './core-options.ts';
 import { isLeaseOver, revokeLease } from './lease.ts';
 import { send } from './outbox.ts';
 import { bestSuccessor, isVotingId } from './peers.ts';
@@ -98,7 +99,8 @@ function knowsMembership(state: LeaderState, target: NodeId): boolean {
 
 function transferProblem(state: LeaderState, target: NodeId): string | undefined {
   if (target === 0) return 'no other voter is live';
-  if (target === state.id) return `node ${target} is the leader itself`;
-  if (!state.leading.progress.has(target)) return `node ${target} is not a member`;
-  return state.voterIds.includes(target) ? undefined : `node ${target} is not a voter of the new configuration`;
+  const name = nameOf(state.options, target);
+  if (target === state.id) return `${name} is the leader itself`;
+  if (!state.leading.progress.has(target)) return `${name} is not a member`;
+  return state.voterIds.includes(target) ? undefined : `${name} is not a voter of the new configuration`;
 }

@@ -5,6 +5,7 @@
  * ends when the peer has the entries that were committed at that moment.
  */
 import { isLearner, type Member } from '../configuration.ts';
+import { nameOf } from './core-options.ts';
 import { isLive } from './peers.ts';
 import type { Progress } from './progress/progress.ts';
 import type { LeaderState, RaftState } from './raft-state.ts';
@@ -36,12 +37,13 @@ export function isCaughtUp(progress: { caughtUpCount: number }): boolean {
 }
 
 export function promotionProblem(state: LeaderState, member: Member): string | undefined {
+  const name = nameOf(state.options, member.id);
   const progress = state.leading.progress.get(member.id);
   if (progress === undefined || !isLearner(state.configuration, member.id, member.uuid)) {
-    return `member ${member.id} is not a learner: add it as learner first`;
+    return `${name} is not a learner: add it as learner first`;
   }
   if (!isCaughtUp(progress)) {
-    return `learner ${member.id} has not caught up: match ${progress.match}, commit ${state.commit}`;
+    return `${name} has not caught up: match ${progress.match}, commit ${state.commit}`;
   }
-  return isLive(state, progress) ? undefined : `learner ${member.id} does not respond`;
+  return isLive(state, progress) ? undefined : `${name} does not respond`;
 }

@@ -1,17 +1,21 @@
 /** A leader's proposals: all of a block enter the log, or none does and the error gives the reason. */
 import { encodeTiming, maxEntryBytes, type Timing } from '../entry.ts';
 import { RaftError } from '../errors.ts';
-import { timingProblem } from './core-options.ts';
+import { nameOf, timingProblem } from './core-options.ts';
 import { appendOwn } from './log-append.ts';
 import { isLeading, type LeaderState, type RaftState } from './raft-state.ts';
 
 /** @throws `RAFT_NOT_LEADER` with the leader's id when known. */
 export function assertLeader(state: RaftState): asserts state is LeaderState {
   if (isLeading(state)) return;
-  const known = state.leaderId === 0 ? 'no leader is known' : `${state.leaderId} leads`;
-  throw new RaftError('RAFT_NOT_LEADER', `node ${state.id} does not lead term ${state.term}: ${known}`, {
-    leaderId: state.leaderId,
-  });
+  const known = state.leaderId === 0 ? 'no leader is known' : `${nameOf(state.options, state.leaderId)} leads`;
+  throw new RaftError(
+    'RAFT_NOT_LEADER',
+    `${nameOf(state.options, state.id)} does not lead term ${state.term}: ${known}`,
+    {
+      leaderId: state.leaderId,
+    },
+  );
 }
 
 /** Appends commands. @throws `RAFT_PROPOSAL_DROPPED`, `RAFT_ENTRY_TOO_LARGE`, `RAFT_INVALID_INPUT`. */

@@ -32,7 +32,7 @@ export async function addVoter(loop: EffectsLoop, promotion: Promotion, options:
   const { round = 0 } = loop.core.status();
   for (; ; await loop.nextTick(signal)) {
     const status = loop.core.status();
-    const member = memberAtLeader(status, id);
+    const member = memberAtLeader(status, id, name);
     if (id === status.id) break;
     const peer = status.peers.find((one) => one.id === id);
     if (peer === undefined || peer.ackedRound <= round || peer.seenMsAgo > status.timing.electionTimeoutMs) {
@@ -50,11 +50,11 @@ export async function addVoter(loop: EffectsLoop, promotion: Promotion, options:
   await loop.untilKnown(index, signal);
 }
 
-function memberAtLeader({ role, leaderId, configuration }: RaftStatus, id: NodeId): Member {
+function memberAtLeader({ role, leaderId, configuration }: RaftStatus, id: NodeId, name: string): Member {
   if (role !== 'leader') throw new RaftError('RAFT_NOT_LEADER', 'only the leader adds a voter', { leaderId });
   const member = [...configuration.voters, ...configuration.learners].find((one) => one.id === id);
   if (member !== undefined) return member;
-  throw new RaftError('RAFT_CHANGE_REFUSED', `node ${id} is not a member; call join(${leaderId}) on it first`);
+  throw new RaftError('RAFT_CHANGE_REFUSED', `${name} is not a member; call enter() on it first`);
 }
 
 /** Returns the reason of a rejection that is worth a retry. */

@@ -23,7 +23,9 @@ export async function untilIdIsFree(leader: Leader, { id, uuid }: Member): Promi
     if (id === core.id || holder.ackedRound > round) break;
     if (silence.silentMs(id) > silentLimitMs + core.timing.heartbeatMs) return;
   }
-  const problem = `a new node asks to join as ${problems.nodeName(id)}, but a running member has that id; stop the new node, or give it an id of its own`;
+  const problem =
+    `a second process asks to join as ${problems.nodeName(id)}, but a running member has that id; keep the member. ` +
+    `Stop the process that is not admitted (storage ${uuid}), such as a replaced machine that has booted again, or give it an id of its own`;
   problems.report('duplicateId', problem, id);
   throw new RaftError('RAFT_CHANGE_REFUSED', problem);
 }

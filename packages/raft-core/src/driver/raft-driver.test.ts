@@ -557,7 +557,7 @@ describe('addVoter', () => {
     await run(world, 5);
     expect(await failure).toMatchObject({
       code: 'RAFT_CHANGE_REFUSED',
-      message: expect.stringContaining('call join('),
+      message: expect.stringContaining('call enter('),
     });
   });
 });

@@ -5,7 +5,7 @@ import { createRaftCore, type RaftCore } from '../core/raft-core.ts';
 import type { CoreTrace } from '../core/trace.ts';
 import type { Entry } from '../entry.ts';
 import { RaftError } from '../errors.ts';
-import type { NodeId } from '../ids.ts';
+import { defaultNodeName, type NodeId, noNode } from '../ids.ts';
 import type { LogStore, StoredState, WaitOptions } from '../ports/log-store.ts';
 import { ApplyLoop } from './apply-loop.ts';
 import { resolveDriverLimits, type BootstrapOptions, type RaftDriverOptions } from './driver-options.ts';
@@ -82,18 +82,22 @@ function bootstrapProblem(
 }
 
 /** A restored node under another id, or in a program that does not call `enter`, would silently never lead. */
-function assertFitsRestore({ id, bootstrap }: RaftDriverOptions, stored: StoredState, entries: readonly Entry[]): void {
+function assertFitsRestore(
+  { id, bootstrap, nodeName = defaultNodeName }: RaftDriverOptions,
+  stored: StoredState,
+  entries: readonly Entry[],
+): void {
   if (bootstrap !== undefined) {
     const problem = 'this storage was restored from a backup; remove the option, and call enter() on every node';
     throw new RaftError('RAFT_INVALID_OPTION', `bootstrap: ${problem}`);
   }
   const last = entries.at(-1);
   const configuration = last === undefined ? stored.snapshot?.configuration : decodeConfiguration(last.data);
-  const voterId = configuration?.voters[0]?.id;
+  const voterId = configuration?.voters[0]?.id ?? noNode;
   if (voterId === id) return;
   throw new RaftError(
     'RAFT_INVALID_OPTION',
-    `id ${id}: this storage was restored for node ${voterId}; start that node on it, or restore again with id ${id}`,
+    `id ${id}: this storage was restored for ${nodeName(voterId)}; start that node on it, or restore again with id ${id}`,
   );
 }
 

@@ -52,6 +52,61 @@ describe('a missing leader', () => {
   });
 });
 
+describe('a node that has joined', () => {
+  it('reports after 30 s and then once a minute that no leader reaches it, until one does', async () => {
+    await using world = await DiskWorld.withCluster();
+    const id = followerOf(world);
+    await world.wipe(id);
+    const driver = await world.startDriver(id);
+    const deafness = vi.spyOn(world.network.route(id, id)!, 'receive').mockReturnValue();
+    await Promise.all([driver.join(world.leader.status().id), world.run(1.5 * ticksPerSecond)]);
+    await world.run(29 * ticksPerSecond);
+    expect(kindsOf(world, id)).toEqual([]);
+    await world.run(63 * ticksPerSecond);
+    deafness.mockRestore();
+    await world.run(61 * ticksPerSecond);
+    expect(kindsOf(world, id)).toEqual(['waiting', 'waiting']);
+    expect(messagesOf(world, id)[0]).toContain('has joined, but no leader has reached it');
+  });
+
+  it('reports nothing while the leader reaches it', async () => {
+    await using world = await DiskWorld.withCluster();
+    const id = followerOf(world);
+    await world.wipe(id);
+    const driver = await world.startDriver(id);
+    await Promise.all([driver.join(world.leader.status().id), world.run(1.5 * ticksPerSecond)]);
+    await world.run(32 * ticksPerSecond);
+    expect(kindsOf(world, id)).toEqual([]);
+  });
+});
+
+it('a removed node that still runs reports rejoinAdvice, and no empty directory', async () => {
+  await using world = new DiskWorld([1, 2, 3], { rejoinAdvice: 'restart it' });
+  await world.start(1, 2, 3);
+  await world.run(80);
+  const id = followerOf(world);
+  world.network.cutSilently(world.leader.status().id, id);
+  await world.finish(world.leader.changeConfiguration({ transition: 'auto', steps: [{ type: 'remove', id }] }));
+  world.network.heal();
+  await world.run(32 * ticksPerSecond);
+  expect(messagesOf(world, id)).toEqual([expect.stringContaining('to add a removed node again, restart it')]);
+  expect(messagesOf(world, id)[0]).not.toContain('empty');
+});
+
+it('errors name each node by nodeName', async () => {
+  await using world = new DiskWorld([1, 2, 3], { nodeName: (id) => `pod-${id - 1}` });
+  await world.start(1, 2, 3);
+  await world.run(80);
+  const { leader } = world;
+  const { id, term } = leader.status();
+  const follower = followerOf(world);
+  const proposal = world.node(follower).driver.propose(Uint8Array.of(1));
+  await expect(proposal).rejects.toThrow(`pod-${follower - 1} does not lead term ${term}: pod-${id - 1} leads`);
+  const removal = leader.changeConfiguration({ transition: 'auto', steps: [{ type: 'remove', id: 9 }] });
+  await expect(removal).rejects.toThrow('pod-8 is not a member');
+  expect(() => leader.transferLeadership(9)).toThrow('pod-8 is not a member');
+});
+
 it('a replaced disk that returns is reported by its node and by the leader', async () => {
   await using world = await DiskWorld.withCluster();
   const replaced = await world.swapDisk(3);
@@ -124,7 +179,10 @@ describe('a join with the id of a member', () => {
   it.for([1, 2, 3])('is rejected and reported while node %i responds', async (id) => {
     await using world = await DiskWorld.withCluster();
     const [response] = await Promise.all([world.joinAsDuplicate(id), world.run(2 * ticksPerSecond)]);
-    expect(response).toEqual({ type: 'refused', reason: expect.stringContaining('stop the new node') });
+    expect(response).toEqual({
+      type: 'refused',
+      reason: expect.stringContaining('Stop the process that is not admitted'),
+    });
     expect(kindsOf(world, world.leader.status().id)).toEqual(['duplicateId']);
   });
 

@@ -57,7 +57,7 @@ describe('changeConfiguration', () => {
     await using world = await withLearner();
     await world.stop(2);
     await world.run(40);
-    await expect(promoteDirectly(world)).rejects.toThrow('learner 2 does not respond');
+    await expect(promoteDirectly(world)).rejects.toThrow('node 2 does not respond');
   });
 
   it('rejects the promotion of a learner that once kept up, and returns far behind', async () => {

@@ -26,7 +26,7 @@ describe('a node whose log lost its acknowledged end', () => {
     'stops at the next heartbeat, before it may vote, with the reason: log ends at %d',
     (lastIndex) => {
       const script = restored(lastIndex);
-      const reason = `the log ends at entry ${lastIndex}, and the leader 1 holds an acknowledgement of entry 5`;
+      const reason = `the log ends at entry ${lastIndex}, and the leader, node 1, holds an acknowledgement of entry 5`;
       expect(() => script.run(4)).toThrow(corrupt(reason));
       expect(script.status(2).promiseLeftMs).toBeGreaterThan(0);
     },
@@ -80,7 +80,7 @@ describe('a node with committed entries, under a leader that was elected by a re
 
   it('stops, instead of acknowledging entries that it does not hold', () => {
     const script = afterLoss();
-    const reason = `entry 3 of term 2 is committed here, and the leader ${script.leader} has one of term 3 in its place`;
+    const reason = `entry 3 of term 2 is committed here, and the leader, node ${script.leader}, has one of term 3 in its place`;
     expect(() => script.run(4)).toThrow(corrupt(reason));
   });
 

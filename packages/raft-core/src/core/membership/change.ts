@@ -11,7 +11,7 @@ import {
   type ConfigurationChange,
   type Member,
 } from '../../configuration.ts';
-import type { NodeId } from '../../ids.ts';
+import { defaultNodeName, type NodeId } from '../../ids.ts';
 
 /** The next configuration, or the rule that forbids the change. */
 export type ChangeOutcome =
@@ -22,7 +22,11 @@ export type ChangeOutcome =
 const maxSteps = 64;
 
 /** Result of applying `change` to `base`. */
-export function changeConfiguration(base: Configuration, change: ConfigurationChange): ChangeOutcome {
+export function changeConfiguration(
+  base: Configuration,
+  change: ConfigurationChange,
+  nodeName: (id: NodeId) => string = defaultNodeName,
+): ChangeOutcome {
   const malformed = malformation(change);
   if (malformed !== undefined) return reject(malformed);
   if (change.transition === 'leave') return leaveJoint(base, change);
@@ -32,7 +36,8 @@ export function changeConfiguration(base: Configuration, change: ConfigurationCh
   const draft = { voters: membersById(base.voters), learners: membersById(base.learners) };
   for (const step of change.steps) {
     const problem = applyStep(draft, step);
-    if (problem !== undefined) return reject(problem);
+    const id = step.type === 'remove' ? step.id : step.member.id;
+    if (problem !== undefined) return reject(`${nodeName(id)} ${problem}`);
   }
   if (draft.voters.size === 0) return reject('no voter would remain');
   const simple = change.transition === 'auto' && changedVoterCount(base.voters, draft.voters) <= 1;
@@ -77,6 +82,7 @@ function leaveJoint(base: Configuration, change: ConfigurationChange): ChangeOut
   return { configuration, problem: undefined };
 }
 
+/** Returns why the step is not possible, in words that follow the member's name. */
 function applyStep(draft: Draft, step: ChangeStep): string | undefined {
   switch (step.type) {
     case 'addVoter':
@@ -84,7 +90,7 @@ function applyStep(draft: Draft, step: ChangeStep): string | undefined {
     case 'addLearner':
       return addLearner(draft, step.member);
     case 'remove':
-      if (!draft.voters.delete(step.id) && !draft.learners.delete(step.id)) return `no member ${step.id} to remove`;
+      if (!draft.voters.delete(step.id) && !draft.learners.delete(step.id)) return 'is not a member';
       return undefined;
   }
 }
@@ -93,16 +99,16 @@ function applyStep(draft: Draft, step: ChangeStep): string | undefined {
 function addVoter(draft: Draft, member: Member): string | undefined {
   const present = draft.voters.get(member.id) ?? draft.learners.get(member.id);
   if (present !== undefined && present.uuid !== member.uuid) {
-    return `member ${member.id} has uuid ${present.uuid}: replace it by a learner first`;
+    return `has uuid ${present.uuid}: replace it by a learner first`;
   }
-  if (draft.voters.has(member.id)) return `member ${member.id} is a voter already`;
+  if (draft.voters.has(member.id)) return 'is a voter already';
   draft.learners.delete(member.id);
   draft.voters.set(member.id, member);
   return undefined;
 }
 
 function addLearner(draft: Draft, member: Member): string | undefined {
-  if (draft.learners.get(member.id)?.uuid === member.uuid) return `member ${member.id} is a learner already`;
+  if (draft.learners.get(member.id)?.uuid === member.uuid) return 'is a learner already';
   draft.voters.delete(member.id);
   draft.learners.set(member.id, member);
   return undefined;

@@ -1,5 +1,5 @@
 /** Passes problems to `onProblem`, each at most once a minute. */
-import type { NodeId } from '../../ids.ts';
+import { defaultNodeName, type NodeId } from '../../ids.ts';
 import { OncePerMinute } from '../../once-per-minute.ts';
 import type { ProblemKind, RaftDriverOptions } from '../driver-options.ts';
 
@@ -14,7 +14,7 @@ export class ProblemReporter {
   constructor(options: RaftDriverOptions) {
     this.#options = options;
     this.#limiter = new OncePerMinute(options.clock);
-    this.nodeName = options.nodeName ?? ((id) => `node ${id}`);
+    this.nodeName = options.nodeName ?? defaultNodeName;
   }
 
   /** `subject` distinguishes the problems of one kind. */
