@@ -13,6 +13,29 @@ class Replicas {
   readonly #loops = new Map<number, MembershipLoop>();
   #wanted = 1;
   #recorded = 0;
+  #kept: { readonly start: number; readonly end: number } | undefined;
+  /** Each write of the membership ConfigMap waits for this. */
+  apiServer: Promise<void> = Promise.resolve();
+
+  /** Lowers the confirmed number while all nodes keep running, and waits until the leader has no other members. */
+  async followReplicas(count: number): Promise<void> {
+    this.#wanted = count;
+    this.#kept = { start: 0, end: count };
+    await this.#until(() => this.members.join() === upTo(count).join());
+    await this.world.run(100);
+  }
+
+  /** As the leader knows them; none without a leader. */
+  get members(): readonly number[] {
+    if (this.world.leaders.length !== 1) return [];
+    const { voters, learners } = this.world.leader.status().configuration;
+    return [...voters, ...learners].map(({ id }) => id).sort((a, b) => a - b);
+  }
+
+  async leadWith(id: number): Promise<void> {
+    if (this.world.leader.status().id !== id) this.world.leader.transferLeadership(id);
+    await this.#until(() => this.world.node(id).driver.status().role === 'leader');
+  }
 
   async grow(count: number): Promise<void> {
     this.#wanted = count;
@@ -62,8 +85,12 @@ class Replicas {
       hasDisks: true,
       clock: this.world.clock,
       problem: () => {},
-      replicas: () => ({ admitted: { start: 0, end: this.#wanted }, kept: undefined }),
-      record: async ({ voters, pendingVoters }) => void (this.#recorded = pendingVoters === null ? voters.length : 0),
+      replicas: () => ({ admitted: { start: 0, end: this.#wanted }, kept: this.#kept }),
+      record: async ({ voters, pendingVoters }) => {
+        await this.apiServer;
+        this.#recorded = pendingVoters === null ? voters.length : 0;
+        return undefined;
+      },
     });
     this.#loops.set(id, loop);
     loop.start();
@@ -113,4 +140,34 @@ describe.for<[string, number, number, (replicas: Replicas) => Promise<void>]>([
       }
     },
   );
+});
+
+describe('a scale-down', () => {
+  const paths = [[4, 3, 2, 1], [2, 1], [4, 1], [1]];
+  const cases = upTo(5).flatMap((leader) => paths.map((counts) => ({ leader, counts })));
+
+  it.for(cases)('from 5 through $counts ends if node $leader leads first', async ({ leader, counts }) => {
+    const replicas = new Replicas();
+    await using world = replicas.world;
+    await replicas.grow(5);
+    await replicas.leadWith(leader);
+    for (const count of counts) await replicas.followReplicas(count);
+    await world.write('after');
+    expect(world.valuesOf(1)).toEqual(['after']);
+  });
+
+  it('does not add a node again that leaves while its demotion waits for the API server', async () => {
+    const replicas = new Replicas();
+    await using world = replicas.world;
+    await replicas.grow(3);
+    await world.finish(world.node(3).driver.leave(1));
+    const responds = Promise.withResolvers<void>();
+    replicas.apiServer = responds.promise;
+    const left = world.node(2).driver.leave(1);
+    await world.run(60);
+    responds.resolve();
+    await world.finish(left);
+    await world.run(100);
+    expect(replicas.members).toEqual([1]);
+  });
 });

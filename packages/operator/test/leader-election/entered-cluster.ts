@@ -6,6 +6,7 @@ import type { RaftConfig } from '@k8sop/operator';
 import { nodeIdOf } from '@k8sop/raft-core';
 import { backupDataDirectory, restoreDataDirectory } from '@k8sop/raft-level';
 import { vi } from 'vitest';
+import { freePorts } from '../../../raft-grpc/test/free-ports.ts';
 import type { EnteredNode, Entrance } from './entrances.ts';
 import { NodeGroup } from './node-group.ts';
 
@@ -64,6 +65,27 @@ export class EnteredCluster implements AsyncDisposable {
     node.running.catch(failed);
     this.#running.set(ordinal, node);
     this.#started.push(node);
+  }
+
+  /** Restarts each other leader, which transfers leadership, until this node leads. */
+  async leadWith(ordinal: number): Promise<void> {
+    for (let leader = await this.write('paid'); leader !== ordinal; leader = await this.write('paid')) {
+      await this.stop(leader);
+      await this.start(leader);
+    }
+  }
+
+  /** Scales the StatefulSet, and passes the number to each manager. */
+  async scale(count: number): Promise<void> {
+    await this.group.scale(count);
+    for (const node of this.#running.values()) node.followReplicas?.(count);
+  }
+
+  /** Starts a node at an address that only its own list of peers has. */
+  async startElsewhere(ordinal: number, directory: string = this.group.dataDir(ordinal)): Promise<void> {
+    const [port] = await freePorts(1);
+    const peers = { ...this.group.config(0).settings().peers, [ordinal]: `127.0.0.1:${port}` };
+    await this.startWith(ordinal, (config) => config.peers(peers).dataDir(directory));
   }
 
   async stop(...ordinals: readonly number[]): Promise<void> {

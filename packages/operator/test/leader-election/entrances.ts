@@ -22,6 +22,8 @@ export interface EnteredNode {
   /** The last value, by a linearizable read. */
   read(): Promise<Uint8Array | undefined>;
   view(): Promise<{ readonly leader: number | null; readonly voters: number; readonly uuids: readonly string[] }>;
+  /** Only a manager has it. */
+  readonly followReplicas?: (count: number) => void;
   stop(): Promise<void>;
 }
 
@@ -123,6 +125,7 @@ async function startManager(config: RaftConfig, options: Partial<Pick<NodeGroup,
     write: (value) => node.propose(value),
     read: () => node.election.guard(async () => stateMachine.commands.at(-1)),
     view: async () => viewOf(node.status()),
+    followReplicas: (count) => node.cluster.followReplicas(count),
     stop: () => node.shutdown(),
   };
 }

@@ -45,6 +45,13 @@ export interface MembershipLoopOptions {
   readonly clock?: Clock;
 }
 
+export interface ChangeOptions {
+  /** Once it is aborted, the change is not proposed. */
+  readonly signal?: AbortSignal | undefined;
+  /** Whether an earlier change in the queue has removed the reason for this one, which is then rejected. */
+  readonly isOutdated?: () => boolean;
+}
+
 const intervalMs = 500;
 /** An even number of members that lasts no longer than this is a step of scaling. */
 const evenForMs = 5_000;
@@ -134,11 +141,11 @@ export class MembershipLoop {
   }
 
   /**
-   * Makes one change, recorded before it is proposed and after it is in force. It is not proposed once `signal` is aborted.
+   * Makes one change, recorded before it is proposed and after it is in force.
    * @throws `RAFT_NOT_LEADER`, `RAFT_CHANGE_REFUSED`; whatever keeps the ConfigMap from being written.
    */
-  change(change: ConfigurationChange, signal?: AbortSignal): Promise<void> {
-    const next = this.#queue.then(() => this.#make(change, signal));
+  change(change: ConfigurationChange, options: ChangeOptions = {}): Promise<void> {
+    const next = this.#queue.then(() => this.#make(change, options));
     this.#queue = next.catch(() => {}); // reported to the caller
     return next;
   }
@@ -183,14 +190,18 @@ export class MembershipLoop {
     const successor = successorOfUnwanted(view);
     if (successor !== undefined) return driver.transferLeadership(successor);
     const planned = planMembership(view);
-    if (planned !== undefined && !stopping?.aborted) await this.change(planned.change, stopping);
+    if (planned === undefined || stopping?.aborted) return;
+    // The demotion of a member that has left or was replaced meanwhile would add it again.
+    const isOutdated = (): boolean => driver.status().configurationIndex !== status.configurationIndex;
+    await this.change(planned.change, { signal: stopping, isOutdated });
   }
 
-  async #make(change: ConfigurationChange, signal: AbortSignal | undefined): Promise<void> {
+  async #make(change: ConfigurationChange, { signal, isOutdated }: ChangeOptions): Promise<void> {
     const { driver } = this.#options;
     const { configuration, role, leaderId } = driver.status();
     if (role !== 'leader')
       throw new RaftError('RAFT_NOT_LEADER', 'only the leader changes the membership', { leaderId });
+    if (isOutdated?.()) throw new RaftError('RAFT_CHANGE_REFUSED', 'the members have changed meanwhile; retry');
     const after = votersAfter(configuration, change.steps);
     const isJoint = configuration.outgoing.length > 0; // the driver rejects the change
     if (!isJoint && JSON.stringify(after) !== JSON.stringify(configuration.voters))

@@ -111,6 +111,16 @@ describe('the next membership change', () => {
       given: view({ voters: [1, 2, 3], replicas: 0, dead: [2, 3] }),
       steps: undefined,
     },
+    {
+      why: 'an only voter that is no longer wanted promotes a wanted learner',
+      given: view({ voters: [2], learners: [1], selfId: 2, replicas: 1 }),
+      steps: ['addVoter 1'],
+    },
+    {
+      why: 'an only voter promotes no successor for a lowered number that was read once',
+      given: view({ voters: [2], learners: [1], selfId: 2, admitted: { start: 0, end: 1 } }),
+      steps: undefined,
+    },
     { why: 'four voters become three', given: view({ voters: [1, 2, 3, 4] }), steps: ['addLearner 4'] },
     {
       why: 'an unwanted learner is not promoted',

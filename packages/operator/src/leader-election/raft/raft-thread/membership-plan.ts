@@ -21,6 +21,8 @@ export interface WantedReplicas {
   readonly kept: OrdinalRange | undefined;
   /** In place of both where members may run outside the StatefulSet: these will join, and no other is rejected or removed. */
   readonly expected?: OrdinalRange | undefined;
+  /** The ranges come from `followReplicas`, not from a StatefulSet. */
+  readonly isFromProgram?: boolean;
 }
 
 export function isWanted(range: OrdinalRange | undefined, id: NodeId): boolean {
@@ -55,7 +57,7 @@ export function voterTarget(members: number, maxVoters: number): number {
 export function planMembership(view: MembershipView): { change: ConfigurationChange; reason: string } | undefined {
   const { configuration } = view;
   if (configuration.outgoing.length > 0) return undefined; // a change is in progress
-  return removal(view) ?? promotion(view) ?? demotion(view);
+  return removal(view) ?? promotion(view) ?? promotionOfSuccessor(view) ?? demotion(view);
 }
 
 /**
@@ -104,12 +106,11 @@ function removal({ configuration, selfId, kept, peers }: MembershipView): Plan {
   return undefined;
 }
 
-function promotion({ configuration, peers, maxVoters, admitted }: MembershipView): Plan {
+function promotion(view: MembershipView): Plan {
+  const { configuration, maxVoters } = view;
   const members = configuration.voters.length + configuration.learners.length;
   const missing = voterTarget(members, maxVoters) - configuration.voters.length;
-  const ready = configuration.learners.filter(
-    ({ id }) => isWanted(admitted, id) && peers.some((peer) => peer.id === id && peer.caughtUp && peer.live),
-  );
+  const ready = readyLearners(view);
   // From an odd number of voters to the next: both in one change, so that an even number never has to agree.
   const count = missing >= 2 && configuration.voters.length % 2 === 1 ? 2 : 1;
   if (missing < 1 || ready.length < count) return undefined;
@@ -119,6 +120,20 @@ function promotion({ configuration, peers, maxVoters, admitted }: MembershipView
     'auto',
     chosen.map((member) => ({ type: 'addVoter' as const, member })),
     `${names} caught up: promoted to voter`,
+  );
+}
+
+/** An only voter that is no longer wanted needs another voter, to which it can transfer leadership. */
+function promotionOfSuccessor(view: MembershipView): Plan {
+  const { configuration, selfId, kept } = view;
+  if (configuration.voters.length > 1 || isWanted(kept, selfId)) return undefined;
+  const [member] = readyLearners(view);
+  return member && step('auto', [{ type: 'addVoter', member }], `${ordinalOf(member.id)} succeeds the only voter`);
+}
+
+function readyLearners({ configuration, peers, admitted }: MembershipView): Configuration['learners'] {
+  return configuration.learners.filter(
+    ({ id }) => isWanted(admitted, id) && peers.some((peer) => peer.id === id && peer.caughtUp && peer.live),
   );
 }
 
