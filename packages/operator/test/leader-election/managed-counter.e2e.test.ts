@@ -2,6 +2,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -55,6 +56,18 @@ class Counters {
     await Promise.all(running.map((child) => once(child, 'exit')));
   }
 
+  exitCode(ordinal: number): number | null | undefined {
+    return this.#processes.get(ordinal)?.exitCode;
+  }
+
+  async untilPeerPortOpens(ordinal: number): Promise<void> {
+    await vi.waitFor(async () => {
+      const socket = connect(Number(this.#ports[ordinal]), '127.0.0.1');
+      await once(socket, 'connect');
+      socket.destroy();
+    }, waitMs);
+  }
+
   /** The first successful response of one of these nodes. */
   async request(method: string, path: string, among: readonly number[] = ordinals): Promise<unknown> {
     const ask = async (ordinal: number): Promise<unknown> => {
@@ -74,13 +87,26 @@ async function untilVoters(counters: Counters, ...expected: readonly number[]): 
   }, waitMs);
 }
 
-it('the counter keeps its writes through a crash, a corrupt disk, scaling and a restore', async () => {
+async function openCounters(): Promise<{ readonly folder: string; readonly counters: Counters }> {
   const folder = await mkdtemp(join(tmpdir(), 'k8sop-counter-'));
   const counters = new Counters(folder, await freePorts(6));
   onTestFinished(async () => {
     await counters.kill('SIGKILL', ...ordinals);
     await rm(folder, { recursive: true });
   });
+  return { folder, counters };
+}
+
+it('the counter exits with 0 on SIGTERM before it has joined', async () => {
+  const { counters } = await openCounters();
+  counters.start(1);
+  await counters.untilPeerPortOpens(1);
+  await counters.kill('SIGTERM', 1);
+  expect(counters.exitCode(1)).toBe(0);
+}, 120_000);
+
+it('the counter keeps its writes through a crash, a corrupt disk, scaling and a restore', async () => {
+  const { folder, counters } = await openCounters();
   counters.start(0, 1, 2);
   const count = await counters.request('POST', '/increment');
   await counters.kill('SIGKILL', 0);

@@ -7,7 +7,9 @@
 import type { KubeClient, ResourceKind } from '@k8sop/runtime';
 import { isOvertaken, type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { isRaftError, type Member, RaftError } from '@k8sop/raft-core';
+import { isRestoredCluster } from '@k8sop/raft-core/internal';
 import { isServerUnavailable } from '../../within-limit.ts';
+import { restoredClusterAdvice } from './recovery-advice.ts';
 
 export interface MembershipRecord {
   readonly clusterId: string;
@@ -205,11 +207,14 @@ export class MembershipConfigMap {
   }
 
   #displaced(record: MembershipRecord, { clusterId, generation }: VotersChange, sign: string): RaftError {
+    const advice = isRestoredCluster(clusterId)
+      ? restoredClusterAdvice
+      : 'To keep the other cluster, restart the replicas of this one with empty data directories';
     return new RaftError(
       'RAFT_WRONG_CLUSTER',
       `ConfigMap ${this.name} names cluster ${record.clusterId}, generation ${record.generation}, which may be alive: ${sign}. ` +
-        `This leader belongs to cluster ${clusterId}, generation ${generation}, and has stopped writing. To keep the other ` +
-        `cluster, restart the replicas of this one with empty data directories. To keep this one, stop the other's replicas, ` +
+        `This leader belongs to cluster ${clusterId}, generation ${generation}, and has stopped writing. ` +
+        `${advice}. To keep this cluster, stop the other's replicas, ` +
         `then delete the ConfigMap: this leader recreates it, and writes again 40 s later`,
     );
   }

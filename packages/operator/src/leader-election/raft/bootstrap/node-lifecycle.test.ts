@@ -10,6 +10,7 @@ import { ManualClock } from '@k8sop/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { MembershipConfigMap } from './membership-config-map.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
+import { discardAdvice } from './recovery-advice.ts';
 import type { MemberState, OpenedStorage } from '../protocol/participating-node.ts';
 import { readReplicas } from '../main-thread/wanted-replicas.ts';
 
@@ -107,6 +108,7 @@ class Newcomer implements AsyncDisposable {
         set: 'c',
         namespace: 'default',
       },
+      recoveryAdvice: discardAdvice,
       clock: this.clock,
       signal: this.#stop.signal,
       doing: (text) => {
@@ -416,4 +418,43 @@ describe('a member without a leader', () => {
     }
     expect(node.warnings).toEqual([]);
   });
+});
+
+describe('beside a membership ConfigMap that names another cluster', () => {
+  const { signal } = new AbortController();
+  const founder = { id: 3, uuid: 'u3' };
+  const record = { clusterId: 'recorded', generation: 1, founder, voters: [founder], pendingVoters: null };
+  const cases = [
+    { clusterId: 'stray', advisesEmptying: true },
+    { clusterId: 'backup/restored-in-term-3', advisesEmptying: false },
+  ];
+
+  it.each(cases)(
+    'a follower of $clusterId advises an empty directory: $advisesEmptying',
+    async ({ clusterId, advisesEmptying }) => {
+      await using newcomer = new Newcomer();
+      await newcomer.configMap.create(record, signal);
+      newcomer.standing = { clusterId, generation: 1, member: true };
+      newcomer.start('/data');
+      await newcomer.clock.advanceAsync(20_000);
+      expect(newcomer.warnings.map((warning) => warning.includes('empty'))).toEqual([advisesEmptying]);
+    },
+  );
+
+  it.each(cases)(
+    'the leader of $clusterId advises an empty directory: $advisesEmptying',
+    async ({ clusterId, advisesEmptying }) => {
+      const { configMap } = new Newcomer();
+      await configMap.create(record, signal);
+      const options = {
+        signal,
+        set: undefined,
+        confirm: async () => {},
+        signOfLife: async () => 'its voters are silent',
+      };
+      const message = await configMap.recordVoters({ ...record, clusterId, leader: founder }, options).catch(String);
+      expect(message).toContain('has stopped writing');
+      expect(message.includes('empty')).toBe(advisesEmptying);
+    },
+  );
 });

@@ -13,6 +13,7 @@ import {
   type NodeId,
   ordinalOf,
 } from '@k8sop/raft-core';
+import { isRestoredCluster } from '@k8sop/raft-core/internal';
 import { type Clock, sleep } from '@k8sop/runtime';
 import { messageOf } from '../../../message-of.ts';
 import { beginningOf, decideBeginning, bootstrapRecord } from './begin-node.ts';
@@ -31,7 +32,7 @@ import { electionGraceMs, fewestReplicas, listedIds, type RaftSettings } from '.
 import { ReportLimiter } from '../protocol/report-limiter.ts';
 import { type ReplicaReading, wants } from '../main-thread/wanted-replicas.ts';
 import { missingVoters } from './missing-voters.ts';
-import { missingVotersAdvice, recoveryAdvice } from './recovery-advice.ts';
+import { missingVotersAdvice, type RecoveryAdvice, recoveryCommand, restoredClusterAdvice } from './recovery-advice.ts';
 
 export interface NodeLifecycleOptions {
   readonly node: ParticipatingNode;
@@ -43,6 +44,7 @@ export interface NodeLifecycleOptions {
   >;
   /** The StatefulSet as it is now. */
   readonly replicas: (signal: AbortSignal) => Promise<ReplicaReading>;
+  readonly recoveryAdvice: RecoveryAdvice;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Receives what the node waits for, as a sentence. Each call replaces the last. */
@@ -189,10 +191,7 @@ export class NodeLifecycle {
       doing(
         `the membership ConfigMap names cluster ${record.clusterId}, and this storage belongs to ${standing.clusterId}`,
       );
-      this.#report('warn', 'raft: the storage belongs to another cluster; give this node an empty data directory', {
-        storage: standing.clusterId,
-        configMap: record.clusterId,
-      });
+      this.#reportOtherCluster({ storage: standing.clusterId, configMap: record.clusterId });
       return 'waits';
     }
     if (standing.clusterId !== '' && record.generation > standing.generation) return 'superseded';
@@ -216,7 +215,7 @@ export class NodeLifecycle {
 
   /** Finds a replica whose cluster has lost its ConfigMap, or evidence that there is no cluster. */
   async #seekUnrecorded(standing: MemberState): Promise<CheckOutcome> {
-    const { configMap, settings, clock, replicas, signal, doing } = this.#options;
+    const { configMap, settings, clock, replicas, signal, doing, recoveryAdvice } = this.#options;
     const { id, maxVoters, dataDir } = settings;
     const nowMs = clock.nowMs();
     const reading = await replicas(signal);
@@ -250,12 +249,16 @@ export class NodeLifecycle {
     if (verdict.type === 'bootstrap') return await this.#bootstrapFirst(why);
     const missing = `there is no membership ConfigMap ${configMap.name} yet; ${why}`;
     if (verdict.type === 'ask') {
-      const command = recoveryAdvice(settings);
-      doing(`${missing}: start them, or run ${command}`);
-      this.#report('warn', 'raft: cannot rule out an earlier cluster; start the silent replicas, or run the command', {
-        why,
-        command,
-      });
+      const command = recoveryCommand(settings);
+      doing(`${missing}: start them, or ${recoveryAdvice(`run ${command}`)}`);
+      this.#report(
+        'warn',
+        `raft: cannot rule out an earlier cluster; start the silent replicas, or ${recoveryAdvice('run the command')}`,
+        {
+          why,
+          command,
+        },
+      );
     } else {
       doing(missing);
       this.#report('info', 'raft: waiting for the other replicas before bootstrap', { why });
@@ -275,7 +278,7 @@ export class NodeLifecycle {
 
   /** Finds a replica that leads, or proof that none can. */
   async #seek(stored: StoredRecord, standing: MemberState): Promise<CheckOutcome> {
-    const { settings, replicas, clock, signal, doing } = this.#options;
+    const { settings, replicas, clock, signal, doing, recoveryAdvice } = this.#options;
     const { record } = stored;
     const { clusterId, configuration } = standing;
     const beginning = clusterId === '' ? beginningOf(this.#storage, record) : undefined;
@@ -313,10 +316,28 @@ export class NodeLifecycle {
       doing(`reinstalled with empty volumes; no response from ${ordinalsOf(silent.map((id) => ({ id })))} yet`);
       return 'suspects';
     }
-    const command = recoveryAdvice(settings);
-    doing(`the majority is lost (${why}): restore their volumes, or run ${command}`);
-    this.#report('warn', 'raft: the majority is lost; restore the volumes, or run the command', { why, command });
+    const command = recoveryCommand(settings);
+    doing(`the majority is lost (${why}): restore their volumes, or ${recoveryAdvice(`run ${command}`)}`);
+    this.#report('warn', `raft: the majority is lost; restore the volumes, or ${recoveryAdvice('run the command')}`, {
+      why,
+      command,
+    });
     return 'suspects';
+  }
+
+  #reportOtherCluster(clusterIds: { readonly storage: string; readonly configMap: string }): void {
+    if (isRestoredCluster(clusterIds.storage)) {
+      this.#report('warn', 'raft: the membership ConfigMap names another cluster', {
+        ...clusterIds,
+        remedy: restoredClusterAdvice,
+      });
+    } else {
+      this.#report(
+        'warn',
+        'raft: the storage belongs to another cluster; give this node an empty data directory',
+        clusterIds,
+      );
+    }
   }
 
   #reportNoLeader(
@@ -324,12 +345,13 @@ export class NodeLifecycle {
     { configuration, generation }: MemberState,
     responses: ReadonlyMap<NodeId, SelfDescription>,
   ): void {
-    const { settings, doing } = this.#options;
+    const { settings, doing, recoveryAdvice } = this.#options;
     const missing =
       missingVoters(configuration, responses) ?? missingVoters({ voters: record.voters, outgoing: [] }, responses);
     const why = missing ?? `no leader of generation ${generation} responds`;
     const isLedElsewhere = [...responses.values()].some((response) => hearsLeader(response, electionGraceMs(settings)));
-    const advice = missing === undefined || isLedElsewhere ? {} : { fix: missingVotersAdvice(settings, record) };
+    const advice =
+      missing === undefined || isLedElsewhere ? {} : { fix: missingVotersAdvice(settings, record, recoveryAdvice) };
     doing(why);
     this.#warnIfLasting('raft: no leader', { why, ...advice });
   }

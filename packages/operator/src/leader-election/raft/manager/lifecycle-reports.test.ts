@@ -1,6 +1,5 @@
 import { ManualClock } from '@k8sop/runtime/testing';
 import { expect, it } from 'vitest';
-import { recoveryAdvice } from '../bootstrap/recovery-advice.ts';
 import { LifecycleReports } from './lifecycle-reports.ts';
 
 it.each<{ outcome: string; event: (reports: LifecycleReports) => void; expected: string[] }>([
@@ -25,18 +24,4 @@ it.each<{ outcome: string; event: (reports: LifecycleReports) => void; expected:
   reports.doing('silent: 2');
   reports.doing('silent: 2');
   expect(problems).toEqual(expected);
-});
-
-it('names the restore beside a recovery, which would discard the state', () => {
-  const problems: string[] = [];
-  const reports = new LifecycleReports(new ManualClock(), (message) => problems.push(message));
-  const command = recoveryAdvice({
-    clusterName: 'counter',
-    namespace: 'shop',
-    set: 'counter',
-    id: 1,
-    peers: undefined,
-  });
-  reports.log('warn', 'raft: the majority is lost', { command });
-  expect(problems).toEqual([expect.stringContaining('restoreDataDirectory')]);
 });

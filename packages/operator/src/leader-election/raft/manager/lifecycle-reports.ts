@@ -3,9 +3,6 @@ import type { Clock } from '@k8sop/runtime';
 
 /** Longer than a bootstrap waits for silent replicas. */
 const joinLimitMs = 60_000;
-/** An operator's advice ends with `k8sop-raft recover`, which discards the state. Only a manager can restore a backup. */
-const restoreAdvice =
-  'To keep the state, restore a backup of a survivor with restoreDataDirectory instead of running k8sop-raft';
 
 export class LifecycleReports {
   readonly #clock: Clock;
@@ -21,8 +18,7 @@ export class LifecycleReports {
 
   log(level: 'info' | 'warn' | 'error', message: string, fields: object): void {
     if (level === 'info') return;
-    const problem = `${message} ${JSON.stringify(fields)}`;
-    this.#report(problem.includes('k8sop-raft') ? `${problem}. ${restoreAdvice}` : problem);
+    this.#report(`${message} ${JSON.stringify(fields)}`);
   }
 
   doing(text: string): void {
