@@ -60,11 +60,6 @@ export class Dialer {
     });
   }
 
-  /** A dialer with the same credentials, and other addresses. */
-  withAddresses(addresses: PeerAddresses): Dialer {
-    return new Dialer({ ...this.#options, addresses });
-  }
-
   /** The address did not work. */
   failed(id: NodeId): void {
     this.#options.addresses.failed(id);

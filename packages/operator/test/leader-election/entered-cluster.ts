@@ -22,7 +22,8 @@ export class EnteredCluster implements AsyncDisposable {
   readonly #running = new Map<number, EnteredNode>();
   readonly #started: EnteredNode[] = [];
   readonly #reports: string[] = [];
-  readonly #onWarning = ({ message }: Error): void => {
+  readonly #onWarning = ({ name, message }: Error): void => {
+    if (name === 'MaxListenersExceededWarning') return; // many operators share this process
     const named = /^(group\d+)-\d/.exec(message)?.[1];
     const isOurs = named === undefined ? source.getStore() === this : named === this.group.config(0).name;
     if (isOurs) this.#reports.push(message);

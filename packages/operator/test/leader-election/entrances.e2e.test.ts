@@ -21,7 +21,7 @@ const othersThan = (ordinal: number): readonly number[] => [0, 1, 2].filter((oth
 const problemsOf = ({ reports }: EnteredCluster): readonly string[] =>
   reports.filter((one) => !operatorsOnly.test(one));
 
-vi.setConfig({ maxConcurrency: 12 }); // the first cases mostly wait for a report
+vi.setConfig({ maxConcurrency: 9 }); // the first cases mostly wait for a report
 
 describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
   // Only a membership ConfigMap allows a recovery without a backup.
@@ -43,8 +43,8 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
 
   it.each(all)('$name reports that it has joined, and that no leader reaches it', async (entrance) => {
     await using cluster = await EnteredCluster.start(entrance, 1);
-    await cluster.group.scale(2);
     await cluster.write('paid');
+    await cluster.group.scale(2);
     await cluster.startElsewhere(1);
     expect(await cluster.reported(/-1: has joined, but no leader has reached it/)).toHaveLength(1);
   });

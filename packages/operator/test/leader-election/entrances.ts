@@ -88,7 +88,13 @@ export const library: Entrance = {
     const stateMachine = new StrictStateMachine();
     const store =
       directory === undefined ? openMemoryLogStore({ uuid: randomUUID() }) : await openLevelLogStore({ directory });
-    const transport = new GrpcTransport({ discovery: staticDiscovery(peers), host: '127.0.0.1', port });
+    // As at the other entrances, the list alone gives the addresses.
+    const transport = new GrpcTransport({
+      discovery: staticDiscovery(peers),
+      learnAddresses: false,
+      host: '127.0.0.1',
+      port,
+    });
     const node = await startRaftDriver({
       id,
       store,

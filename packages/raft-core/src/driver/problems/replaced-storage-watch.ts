@@ -6,7 +6,8 @@ import type { Message } from '../../message.ts';
 import type { WatchParts } from './watch-parts.ts';
 
 const ignoredLimitMs = 5_000;
-const advice = 'start it on its newer data directory, or move its directory aside and start it on an empty one';
+const advice =
+  'stop it if another machine has replaced it. If not, start it on its newer data directory, or move its directory aside and start it on an empty one';
 
 export class ReplacedStorageWatch {
   readonly #parts: WatchParts;
@@ -28,7 +29,7 @@ export class ReplacedStorageWatch {
     const problem = `the leader, ${problems.nodeName(message.from)}, ignores this node or cannot hear it`;
     problems.report(
       'replacedStorage',
-      `${problem}. If the leader reports that this node was replaced, ${advice}; otherwise check the network`,
+      `${problem}. If the leader reports that this node was replaced, ${advice}. Without such a report, check the network`,
     );
   }
 
