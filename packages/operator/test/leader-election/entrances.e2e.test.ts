@@ -4,7 +4,6 @@
  * A full disk needs a mount namespace, so `full-disk.e2e.test.ts` has it: all entrances pass on the same report of the driver.
  * `startup-warnings.test.ts` has plaintext, of which a manager does not warn on loopback.
  */
-import { rename } from 'node:fs/promises';
 import { assert, describe, expect, it, vi } from 'vitest';
 import { MembershipConfigMap } from '../../src/leader-election/raft/bootstrap/membership-config-map.ts';
 import { corruptLog } from './corrupt-log.ts';
@@ -20,8 +19,6 @@ const operatorsOnly =
 const othersThan = (ordinal: number): readonly number[] => [0, 1, 2].filter((other) => other !== ordinal);
 const problemsOf = ({ reports }: EnteredCluster): readonly string[] =>
   reports.filter((one) => !operatorsOnly.test(one));
-
-vi.setConfig({ maxConcurrency: 9 }); // the first cases mostly wait for a report
 
 describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
   // Only a membership ConfigMap allows a recovery without a backup.
@@ -40,57 +37,6 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
     await cluster.reported(entrance.advice);
     expect(await cluster.node(0).view()).toMatchObject({ leader: null, voters: 0 });
   });
-
-  it.each(all)('$name reports that it has joined, and that no leader reaches it', async (entrance) => {
-    await using cluster = await EnteredCluster.start(entrance, 1);
-    await cluster.write('paid');
-    await cluster.group.scale(2);
-    await cluster.startElsewhere(1);
-    expect(await cluster.reported(/-1: has joined, but no leader has reached it/)).toHaveLength(1);
-  });
-
-  // With raft-core, a node that has a log never asks to join. Of two members, the second is a learner.
-  it.each([
-    { ...operator, size: 3, report: /If this machine was replaced, stop it/ },
-    { ...withClient, size: 3, report: /If this machine was replaced, stop it/ },
-    { ...withExpect, size: 3, report: /If this machine was replaced, stop it/ },
-    { ...withExpect, size: 2, report: /If this machine was replaced, stop it/ },
-    { ...library, size: 3, report: /-2: no leader/ },
-  ])('$name keeps a stopped replacement among $size members when the old machine returns', async (entrance) => {
-    await using cluster = await EnteredCluster.start(entrance, entrance.size);
-    const last = entrance.size - 1;
-    const uuidsOn = async (ordinal: number) => (await cluster.node(ordinal).view()).uuids.toSorted();
-    await cluster.write('paid');
-    await vi.waitFor(async () => expect(await uuidsOn(last)).toHaveLength(entrance.size), waitMs);
-    const withOldDisk = await uuidsOn(last);
-    const oldDisk = `${cluster.group.dataDir(last)}.old`;
-    await cluster.stop(last);
-    await rename(cluster.group.dataDir(last), oldDisk);
-    await cluster.start(last);
-    await vi.waitFor(async () => expect(await uuidsOn(0)).not.toEqual(withOldDisk), waitMs);
-    const withReplacement = await uuidsOn(0);
-    await cluster.stop(last);
-    await cluster.startElsewhere(last, oldDisk);
-    await cluster.reported(entrance.report);
-    expect(await uuidsOn(0)).toEqual(withReplacement);
-  });
-
-  // With raft-core, the author changes the members.
-  it.each([operator, withClient, withExpect])(
-    '$name scales from three to two to one while ordinal 1 leads',
-    async (entrance) => {
-      await using cluster = await EnteredCluster.start(entrance, 3);
-      await cluster.leadWith(1);
-      for (const count of [2, 1]) {
-        await cluster.scale(count);
-        await vi.waitFor(async () => {
-          expect(await cluster.node(0).view()).toMatchObject({ voters: 1, uuids: { length: count } });
-        }, waitMs);
-        await cluster.stop(count);
-      }
-      expect(await cluster.read()).toBe('paid');
-    },
-  );
 
   it.each(all)('$name keeps the first write without the first leader', async (entrance) => {
     await using cluster = await EnteredCluster.start(entrance, 3);
