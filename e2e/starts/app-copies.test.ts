@@ -76,3 +76,21 @@ describe('a copy of an app', { timeout }, () => {
     expect(await mustRun(await installCopy(app), 'npm', 'run', 'deploy', '--', ...flags)).toMatch(/^ready /m);
   });
 });
+
+it('k8sop new --sample postgres-operator writes a project that passes its tests, and runs on its stand-in', {
+  timeout,
+}, async () => {
+  const folder = join(scratch.folder, 'my-databases');
+  await mustRun(
+    await installCopy('webapp-operator'),
+    'node_modules/.bin/k8sop',
+    'new',
+    folder,
+    '--sample',
+    'postgres-operator',
+  );
+  await mustRun(folder, 'npm', 'install');
+  await mustRun(folder, 'npm', 'run', 'typecheck');
+  expect(await mustRun(folder, 'npm', 'test')).toMatch(/Tests.*\d passed/);
+  expect(await mustRun(folder, 'npm', 'run', 'dev', '--', '--once')).toContain('default/shop reconciled');
+});

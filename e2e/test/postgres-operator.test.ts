@@ -62,3 +62,8 @@ it('gives each Database a login of its own, survives a restart of the server, an
 it('does not start without its variables', () => {
   expect(() => execFileSync(process.execPath, main, { env: {}, stdio: 'pipe' })).toThrow('set INSTALLATION, PGHOST');
 });
+
+it('does not start with a PGSSLMODE that pg would read as no TLS', () => {
+  const env = { INSTALLATION: 'a', PGHOST: '127.0.0.1', PGUSER: 'a', PGDATABASE: 'a', PGSSLMODE: 'required' };
+  expect(() => execFileSync(process.execPath, main, { env, stdio: 'pipe' })).toThrow('PGSSLMODE is "required"');
+});

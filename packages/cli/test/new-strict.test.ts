@@ -37,6 +37,28 @@ it.each([
   expect(JSON.parse(await readFile(join(project, 'package.json'), 'utf8'))).toMatchObject({ scripts: { test } });
 });
 
+it.each([
+  { isSeparate: false, facade: 'k8sop' },
+  { isSeparate: true, facade: '@k8sop/operator' },
+])(
+  'a new postgres-operator on $facade keeps its libraries, scripts and configuration',
+  async ({ isSeparate, facade }) => {
+    const project = join(await scratchFolder(), 'shop');
+    await newCommandWith({ apps, isSeparate, dependencyOn: async () => '*' }).run(
+      [project, '--sample', 'postgres-operator'],
+      silent,
+    );
+    const read = (file: string) => readFile(join(project, file), 'utf8');
+    expect(JSON.parse(await read('package.json'))).toMatchObject({
+      scripts: { dev: 'k8sop dev test/stand-in.ts', test: 'k8sop-manifests check && vitest run' },
+      dependencies: { [facade]: '*', pg: expect.any(String) },
+      devDependencies: { '@electric-sql/pglite': expect.any(String) },
+    });
+    expect(await read('k8sop.config.ts')).toContain("PGSSLMODE: 'verify-full'");
+    expect(await read('src/operator.ts')).toContain(".deployAs('shop')");
+  },
+);
+
 it('--crd rejects a file of over 32 MiB', async () => {
   const folder = await scratchFolder();
   const dump = join(folder, 'dump.yaml');

@@ -237,7 +237,7 @@ describe('the installed package k8sop', () => {
     });
   });
 
-  const testedElsewhere = ['webapp-operator', 'postgres-operator']; // the default, and an app that people copy
+  const testedElsewhere = ['webapp-operator', 'postgres-operator']; // the default, and one that npm run test:starts has
   const samples = readdirSync(join(checkout, 'apps')).filter((sample) => !testedElsewhere.includes(sample));
   it.each([...samples.map((sample) => ['--sample', sample]), ['--crd', join(checkout, 'e2e/takeover/crd.yaml')]])(
     'k8sop new %s %s writes a project that installs, compiles and passes its tests',
