@@ -7,5 +7,6 @@ buf generate
 for generator in error-reference option-reference command-reference builder-reference api-report; do
   node "scripts/docs/$generator.ts" --write
 done
+vitest run metric-reference --update
 oxlint --type-aware --fix
 biome format --write .

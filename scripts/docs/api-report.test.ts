@@ -18,6 +18,11 @@ describe('API reports', () => {
     expect(report).not.toMatch(/\/\*\*|#lookUp|throwIfAborted/);
   });
 
+  it('list the methods that a class inherits from bases that are not exported', () => {
+    const source = resolve(import.meta.dirname, '../../packages/builders/src/workload/deployment.ts');
+    expect(apiReport({ title: 'x', source }).match(/^ +(initContainer|nodeSelector)\b/gm)).toHaveLength(2);
+  });
+
   it('follow an export to the package that declares it', () => {
     const source = resolve(import.meta.dirname, '../../packages/operator/src/index.ts');
     expect(apiReport({ title: 'x', source })).toContain("export { Action } from '@k8sop/runtime';");

@@ -1,5 +1,5 @@
 /**
- * Checks the documentation against the code. For each Markdown file of the repository:
+ * Checks the documentation against the code. For each Markdown file of the repository, or those of `npm run docs:check -- PAGE…`:
  *
  * - a block after `<!-- file: PATH -->` equals that file, byte for byte;
  * - a `ts` block type-checks as a module of the package it stands in (the root's blocks: apps/webapp-operator), and passes
@@ -15,7 +15,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { nodeArguments } from '../../e2e/harness/package-sources.ts';
 import { anchors, type CodeBlock, codeBlocks, links } from './markdown.ts';
 
@@ -31,12 +31,16 @@ interface Snippet {
   readonly run: boolean;
 }
 
-const files = globSync('**/*.md', {
+const allFiles = globSync('**/*.md', {
   cwd: root,
   exclude: (name) => /(^|\/)(node_modules|dist|results|site|\.changeset)$/.test(name),
 })
   .filter((file) => !/node_modules|CHANGELOG/.test(file))
   .sort();
+const named = process.argv.slice(2).map((page) => relative(root, resolve(root, page)));
+const files = allFiles.filter((file) => named.length === 0 || named.includes(file));
+for (const page of named.filter((one) => !files.includes(one)))
+  problems.push(`${page}: no such page; give its path from the repository's root`);
 const snippets: Snippet[] = [];
 for (const file of files) {
   const markdown = readFileSync(join(root, file), 'utf8');
@@ -45,10 +49,10 @@ for (const file of files) {
 }
 checkFigures();
 try {
-  typecheck();
+  if (snippets.length > 0) typecheck();
   for (const snippet of snippets) if (snippet.run) execute(snippet);
 } finally {
-  for (const home of new Set(snippets.map((snippet) => snippet.home))) {
+  for (const home of new Set([homeOfRootBlocks, ...snippets.map((snippet) => snippet.home)])) {
     rmSync(join(root, home, '.docs'), { recursive: true, force: true });
   }
 }
@@ -100,6 +104,7 @@ function withAssertions(code: string): string {
 /** All blocks as one program, so that the packages are checked once. Each block resolves its imports from its own folder. */
 function typecheck(): void {
   const config = join(root, homeOfRootBlocks, '.docs', 'tsconfig.json');
+  mkdirSync(dirname(config), { recursive: true });
   writeFileSync(
     config,
     JSON.stringify({
@@ -129,6 +134,7 @@ function execute({ at, path }: Snippet): void {
     timeout: runLimitMs,
   });
   if (run.status !== 0) problems.push(`${at}: does not run: ${(run.stderr || String(run.error)).trim()}`);
+  else if (run.stderr.includes('[K8SOP_')) console.error(`${at}: warns: ${run.stderr.trim()}`);
 }
 
 function checkFigures(): void {

@@ -95,7 +95,8 @@ it('draws each member and option of ctx and Operator, or gives a reason', () => 
   expect(api).toEqual(
     expect.arrayContaining(['ctx.list.from', 'ctx.delete.uid', 'Operator.owns.labels', 'Operator.watches.where']),
   );
-  expect(api.filter((name) => !drawn.has(name)).filter((name) => !isExcused(name))).toEqual([]);
+  const missing = api.filter((name) => !drawn.has(name)).filter((name) => !isExcused(name));
+  expect(missing, `${missing.join(', ')}: use it in the runtime model, or give a reason in notDrawn`).toEqual([]);
   expect(api).toEqual(expect.arrayContaining(excused));
   expect(excused.filter((name) => drawn.has(name))).toEqual([]);
 });
