@@ -190,10 +190,21 @@ describe.each(ways)('.%s()', (way) => {
       edited(web, way, [annotations, { 'checksum/config': 'old' }]).restartOnChange(config),
       'overwrites',
     ],
+    [
+      '.denyAllIngress()',
+      edited(new NetworkPolicy('a'), way, ['spec.ingress', [{}]]).denyAllIngress(),
+      'does not remove',
+    ],
   ])('warns if it overrides a later %s', (_, builder, problem) => {
     const warnings = captureWarnings();
     builder.toJSON();
     expect(warnings).toEqual([expect.stringContaining(problem)]);
+  });
+
+  it('of rules that the policyTypes of from() disable gets a warning', () => {
+    const warnings = captureWarnings();
+    edited(NetworkPolicy.from(new NetworkPolicy('a').denyAllEgress().toJSON()), way, ['spec.ingress', []]).toJSON();
+    expect(warnings).toEqual([expect.stringContaining('policyTypes lacks Ingress')]);
   });
 
   it('of stringData gets a warning from .restartOnChange(), and no other checksum', () => {
@@ -233,6 +244,7 @@ it.each([
     'a host namespace under .restricted()',
     new CronJob('a', '@daily').container(app).restricted().set('spec.jobTemplate.spec.template.spec.hostPID', true),
   ],
+  ['rules after .denyAllIngress()', new NetworkPolicy('a').denyAllEgress().denyAllIngress().set('spec.ingress', [{}])],
   ['an empty egress list', new NetworkPolicy('a').denyAllIngress().set('spec.egress', [])],
   [
     'a policy type that a patch removes',

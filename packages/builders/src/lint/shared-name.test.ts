@@ -47,3 +47,16 @@ it.each<[string, ManifestsInput]>([
 ])('accepts %s', (_, others) => {
   expect(findings(others)).toEqual([]);
 });
+
+it.each([
+  ['shop:2', 0],
+  ['postgres:1', 1],
+])('tells servers without ports apart by their image, under any label: %s', (image, count) => {
+  const labels = { 'app.kubernetes.io/name': 'shop' };
+  const bundle = manifests(
+    new Deployment('shop').container(task).selector(labels),
+    set(task.image(image)).selector(labels),
+    service.selector(labels),
+  );
+  expect(bundle.lint().filter(({ rule }) => rule === 'workloads-share-name')).toHaveLength(count);
+});

@@ -25,7 +25,7 @@ export function enforcesTypedRules(type: PolicyType): Guarantee<V1NetworkPolicy>
 
 /** The derived `policyTypes` does not disable the rules that an edit sets for the other direction. */
 export function enforcesEditedRules(type: PolicyType): Guarantee<V1NetworkPolicy> {
-  const direction = type === 'Ingress' ? 'ingress' : 'egress';
+  const direction = directionOf(type);
   return ({ finished, typed, isEdited, probe }) => {
     const rules = finished.spec?.[direction];
     if (!isEdited || rules === undefined || isolates(finished, type)) return undefined;
@@ -33,9 +33,31 @@ export function enforcesEditedRules(type: PolicyType): Guarantee<V1NetworkPolicy
     if (sameJson(rules, typed.spec?.[direction]) || !isolates(probe(isolateBoth, 0), type)) return undefined;
     return {
       problem: `an edit sets spec.${direction}, but policyTypes lacks ${type}, so the policy leaves all ${direction} open`,
-      remedy: `To enforce these rules, also call .denyAll${type}(); to leave it open, set spec.policyTypes last`,
+      remedy: `To enforce these rules, call .denyAll${type}() before that edit; to leave it open, set spec.policyTypes last`,
     };
   };
+}
+
+/** `.denyAllIngress()` and `.denyAllEgress()` leave no rule of an earlier edit. */
+export function removesEarlierRules(type: PolicyType): Guarantee<V1NetworkPolicy> {
+  const direction = directionOf(type);
+  return ({ finished, typed, isEdited, probe }) => {
+    const rules = finished.spec?.[direction] ?? [];
+    if (!isEdited || rules.length === 0) return undefined;
+    const probed = probe(
+      (draft) => (draft.spec = { ...draft.spec, [direction]: structuredClone(typed.spec?.[direction]) }),
+    );
+    if (probed === undefined || sameJson(probed.spec?.[direction], rules)) return undefined;
+    return {
+      problem: `.denyAll${type}() does not remove the rules of an earlier edit, because edits run last`,
+      remedy:
+        'To remove them, make the call on NetworkPolicy.from(edited.toJSON()); to keep them, move it before the edit',
+    };
+  };
+}
+
+function directionOf(type: PolicyType): 'ingress' | 'egress' {
+  return type === 'Ingress' ? 'ingress' : 'egress';
 }
 
 function isolates(policy: V1NetworkPolicy | undefined, type: PolicyType): boolean {

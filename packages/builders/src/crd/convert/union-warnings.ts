@@ -7,7 +7,7 @@ export function warnOfLostRules(parts: readonly StructuralSchema[], path: string
   if (parts.some((part) => part['x-kubernetes-validations'] !== undefined)) {
     warn(
       path,
-      'the CRD cannot keep this rule of a union member. Move it to the whole union, with withRules(union, cel(…))',
+      'the CRD cannot keep this rule of a union member. Move it to the whole union, with withRules(union, cel(…)), where a tag is a field, as in self.type == oldSelf.type',
     );
   }
   if (parts.some((part) => part.default !== undefined)) {
