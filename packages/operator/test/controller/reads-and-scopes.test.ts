@@ -92,7 +92,7 @@ describe('reads', () => {
     const [live, refusal] = await seen.atLeast(2);
     expect([live, String(refusal)]).toEqual([{ k: 'v' }, expect.stringContaining(remedy)]);
     const told = running.log.lines.filter((line) => JSON.stringify(line).includes(remedy));
-    expect(told.map(({ level }) => level)).toEqual(['info']);
+    expect(told).toEqual([]);
     await running.stop();
     const whole = webApps(handler).watches(ConfigMap, () => [], { metadataOnly: false });
     await using _whole = await RunningOperator.start(cluster, whole);
@@ -156,22 +156,6 @@ describe('reads', () => {
     await using _looking = await RunningOperator.start(cluster, looking);
     await cluster.patch(`${paths.configmaps}/settings`, { data: { k: '2' } });
     expect((await seen.atLeast(2))[1]).toEqual({ k: '2' });
-  });
-
-  it.each([
-    { reader: 'handlers', operator: webApps(async () => {}).owns(ConfigMap), told: [] },
-    { reader: 'map functions', operator: webApps(async () => {}).watches(ConfigMap, () => []), told: ['ConfigMap'] },
-    {
-      reader: 'authors who declared .uses()',
-      operator: webApps(async () => {})
-        .watches(ConfigMap, () => [])
-        .uses(ConfigMap, ['get']),
-      told: [],
-    },
-  ])('of data that the cache lacks are logged at startup where $reader may miss it', async ({ operator, told }) => {
-    await using running = await RunningOperator.start(cluster, operator);
-    const lines = running.log.lines.filter(({ msg }) => msg.includes('metadata only'));
-    expect(lines.map(({ kind }) => kind)).toEqual(told);
   });
 
   it('of a namespace that was named twice come from a single watch', async () => {

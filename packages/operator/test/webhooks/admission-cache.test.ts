@@ -2,6 +2,7 @@ import { ConfigMap, Namespace, Secret, ServiceAccount } from '@k8sop/builders';
 import {
   type AdmissionCache,
   type AnyKind,
+  type CachedObjects,
   customResource,
   type KubeObject,
   Manager,
@@ -218,4 +219,22 @@ it('shows a map function each watched object, and of its own kind lists only tho
   await t.apply(new ServiceAccount('plain'));
   await t.idle();
   expect({ seen, warnings }).toEqual({ seen: ['default/plain'], warnings: [] });
+});
+
+it('never gives a map function a Secret without data if another of its informers caches it whole', async () => {
+  const seen = new Set<unknown>();
+  const map = ({ object }: { object: KubeObject }, cache: CachedObjects) => {
+    for (const secret of [cache.get(Secret, object.metadata as never), ...cache.list(Secret)].filter(Boolean))
+      seen.add(secret?.data?.['key']);
+    return [];
+  };
+  const warnings = captureWarnings();
+  await using t = await testOperator(
+    new Operator(Site).reconcile(idle).watches(Secret, map).watches(Secret, map, { metadataOnly: false }),
+  );
+  await t.idle();
+  await t.apply(new Secret('a').data('key', 'x'));
+  await t.delete(Secret, 'a');
+  await t.idle();
+  expect({ seen, warnings }).toEqual({ seen: new Set([btoa('x')]), warnings: [] });
 });

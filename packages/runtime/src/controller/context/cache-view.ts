@@ -76,7 +76,8 @@ export class CacheView {
     const key = namespaced ? given : { name: given.name };
     for (const informer of this.#informers) {
       const object = informer.get(key);
-      if (object !== undefined) return this.#wholeOf(object, informer) ?? object;
+      if (object === undefined) continue;
+      return this.#wholeOf(object, informer) ?? (this.#isOutOfStep(object) ? undefined : object);
     }
     return undefined;
   }
@@ -93,7 +94,7 @@ export class CacheView {
 
   #union(listIn: (informer: Informer<KubeObject>) => readonly KubeObject[]): readonly KubeObject[] {
     const { kind, mixes } = this.#options;
-    const wholes = this.#informers.filter(({ metadataOnly }) => !metadataOnly);
+    const needsData = !mixes && this.#informers.some(({ metadataOnly }) => !metadataOnly);
     const found = new Map<string, KubeObject>();
     let isIncomplete = false;
     for (const informer of this.#informers) {
@@ -101,9 +102,9 @@ export class CacheView {
         const key = keyTextOf(object);
         if (found.has(key)) continue;
         const whole = this.#wholeOf(object, informer);
-        if (whole !== undefined || mixes || wholes.length === 0) found.set(key, whole ?? object);
-        // An informer that selects the object and does not list it is only out of step.
-        else isIncomplete ||= !wholes.some((other) => other.get(keyOf(object)) ?? other.contradicts?.(object));
+        if (whole === undefined && this.#isOutOfStep(object)) continue;
+        if (whole === undefined && needsData) isIncomplete = true;
+        else found.set(key, whole ?? object);
       }
     }
     if (isIncomplete) {
@@ -118,6 +119,14 @@ export class CacheView {
   #wholeOf(object: KubeObject, holder: Informer<KubeObject>): KubeObject | undefined {
     if (!holder.metadataOnly) return object;
     return this.#options.dataSources?.map((source) => source.get(keyOf(object))).find(Boolean);
+  }
+
+  /** Whether an informer of whole objects selects `object`, and so decides, although it has just removed it or has yet to get it. */
+  #isOutOfStep(object: KubeObject): boolean {
+    const { dataSources = [], mixes } = this.#options;
+    if (mixes) return false;
+    const wholes = [...this.#informers, ...dataSources].filter(({ metadataOnly }) => !metadataOnly);
+    return wholes.some((whole) => whole.get(keyOf(object)) !== undefined || whole.contradicts?.(object) === true);
   }
 
   #warn(problem: string): void {
