@@ -106,7 +106,7 @@ describe('startup', () => {
         KUBECONFIG: cluster.kubeconfig,
         OPENED_BY: opener,
       });
-      for (const name of ['first', 'second', 'chained']) {
+      for (const name of ['first', 'second', 'chained', 'thenable']) {
         await cluster.create(paths.webapps, webApp(name));
         expect(await child.logged(strayOf(`default/${name}`))).toMatchObject({ err: { message: `rejected ${name}` } });
       }

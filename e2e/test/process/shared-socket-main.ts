@@ -20,10 +20,19 @@ function open(): Socket {
 
 let socket = process.env['OPENED_BY'] === 'the module' ? open() : undefined;
 
-function send(request: string): Promise<void> {
+function write(request: string, onError: (error: Error) => void): void {
   socket ??= open();
   socket.write(`${request}\n`);
-  return new Promise((_, reject) => waiting.push(reject));
+  waiting.push(onError);
+}
+
+function send(request: string): Promise<void> {
+  return new Promise((_, reject) => write(request, reject));
+}
+
+function lazyRequest(request: string): object {
+  // oxlint-disable-next-line unicorn/no-thenable -- query builders are such objects
+  return { then: (_: unknown, reject: (error: Error) => void) => write(request, reject) };
 }
 
 if (process.env['OWN_LISTENER']) process.on('unhandledRejection', () => process.exit(7));
@@ -32,6 +41,7 @@ process.on('SIGUSR2', () => void send('outside'));
 await new Operator(WebApp)
   .reconcile(async ({ name }) => {
     if (name === 'chained') void send(name).then(String);
+    else if (name === 'thenable') void Promise.resolve(name).then(lazyRequest);
     else void send(name);
   })
   .run();

@@ -128,6 +128,6 @@ function describeReconcile({
 
 /** The error's message, preceded by the stack frame in the author's own files that it comes from. */
 export function withSourceLine({ message, stack = '' }: Error): string {
-  const frame = stack.split('\n').find((line) => /^ +at /.test(line) && !/node_modules|node:/.test(line));
+  const frame = stack.split('\n').find((line) => /^ +at .*:\d+/.test(line) && !/node_modules|node:/.test(line));
   return frame === undefined ? message : `${frame.trim()}: ${message}`;
 }

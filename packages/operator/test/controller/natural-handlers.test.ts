@@ -275,3 +275,10 @@ it('repeats the unhandled rejections of a handler and of the test as process war
     ...warned(/^K8SOP_UNHANDLED_REJECTION: .*a slip of the test/),
   ]);
 });
+
+it('repeats the warning of a write after its reconcile has returned', async () => {
+  const late = Promise.withResolvers<Ctx>();
+  await using t = await settled(apps(async (ctx) => late.resolve(ctx)));
+  await (await late.promise).setStatus({ phase: 'Up' });
+  expect(t.warnings).toEqual(warned(/^K8SOP_UNAWAITED_WRITE: /));
+});

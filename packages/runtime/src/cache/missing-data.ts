@@ -14,11 +14,6 @@ const accessors = new Map<string, PropertyDescriptorMap>([
 
 let readCount = 0;
 
-/** The declaration that caches the data of Secrets and ConfigMaps. */
-export function dataRemedy({ kind }: { readonly kind: string }): string {
-  return `.owns({ kind: ${kind}, metadataOnly: false }) or .watches(${kind}, map, { metadataOnly: false })`;
-}
-
 /** Adds the accessors to `object`, which has only metadata, and returns it. */
 export function markMissingData<T extends KubeObject>(object: T): T {
   const fields = object.apiVersion === 'v1' ? accessors.get(object.kind) : undefined;
@@ -40,8 +35,10 @@ function accessorOf(field: string): PropertyDescriptor {
     configurable: true,
     get(this: KubeObject): undefined {
       readCount += 1;
-      const problem = `the field ${field} of a cached ${this.kind} was read, but the cache holds only its metadata, so the value is undefined`;
-      warnOnce('K8SOP_MISSING_DATA', `data of ${this.kind}`, `${problem}. Declare ${dataRemedy(this)}`);
+      const problem = `the field ${field} of a cached ${this.kind} was read, but the cache holds only its metadata`;
+      const effect = 'The value is undefined, and a predicate that reads it lets each change pass';
+      const remedy = `Pass metadataOnly: false in the .watches(${this.kind}, map, options) or .owns({ kind: ${this.kind} }) that supplies the object`;
+      warnOnce('K8SOP_MISSING_DATA', `data of ${this.kind}`, `${problem}. ${effect}. ${remedy}`);
     },
     set(this: KubeObject, value: unknown): void {
       Object.defineProperty(this, field, { value, enumerable: true, writable: true });

@@ -9,7 +9,6 @@
 import { markExposed } from '../../cache/exposed-objects.ts';
 import type { Informer } from '../../cache/informer.ts';
 import type { InformerRegistry, InformerScope } from '../../cache/informer-registry.ts';
-import { dataRemedy } from '../../cache/missing-data.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import { listLive } from '../../client/live-list.ts';
 import { isObjectMissing, isStatusError } from '../../client/status-error.ts';
@@ -171,6 +170,11 @@ export class ObjectReader {
     advice.give(`read ${kindId(kind)}`, message, kind);
     return undefined;
   }
+}
+
+/** The declaration that caches the data of Secrets and ConfigMaps. */
+function dataRemedy({ kind }: Pick<ResourceKind, 'kind'>): string {
+  return `.owns({ kind: ${kind}, metadataOnly: false }) or .watches(${kind}, map, { metadataOnly: false })`;
 }
 
 /** `informer` is the one that would serve the read, had it synced. */

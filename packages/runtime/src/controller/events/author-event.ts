@@ -7,7 +7,11 @@ import type { EventInput } from './event-recorder.ts';
 
 /** Never throws. */
 export function authorEvent(type: EventInput['type'], reason: unknown, message: unknown): EventInput {
-  return { type, reason: scalarText(reason) || 'Unknown', message: scalarText(message) || failureText(message) };
+  return {
+    type,
+    reason: scalarText(reason) || 'Unknown',
+    message: scalarText(message) || failureText(message ?? reason),
+  };
 }
 
 function scalarText(value: unknown): string {
