@@ -139,6 +139,15 @@ const recipes: readonly Recipe[] = [
         await run.put({ instances: 1 });
         await soon(run.pods).toEqual(['db:1 primary']);
       },
+      async 'keeps a pod whose containers another writer has changed, as a webhook can'(run) {
+        const { metadata } = await run.t.until(Pod, 'main-1');
+        await run.t.apply(
+          Pod.manifest('main-1', { spec: { containers: [{ name: 'database', image: 'mirror/db:1' }] } }),
+        );
+        await run.passMinutes(6);
+        await soon(run.pods).toEqual(['db:1 primary', 'db:1 replica', 'db:1 replica']);
+        expect((await run.t.get(Pod, 'main-1'))?.metadata.uid).toBe(metadata.uid);
+      },
       async 'recreates a deleted Service'(run) {
         await run.delete(Service);
         await run.t.until(Service, 'main');
@@ -278,6 +287,8 @@ const recipes: readonly Recipe[] = [
       async 'reports a deleted Secret, and adopts the one that a user creates'(run) {
         await run.delete(Secret, 'main-auth');
         await soon(run.events).toContain('main-auth is missing');
+        await run.t.apply(new Secret('main-auth').data('pasword', 'known'));
+        await run.passMinutes(2);
         const { data } = await run.t.apply(new Secret('main-auth').data('password', 'known'));
         await run.passMinutes(2);
         expect(await run.t.until(Secret, 'main-auth', ({ immutable }) => immutable)).toMatchObject({ data });

@@ -5,6 +5,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 const spec = Type.Object({});
 const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec });
+const noJson = await new Response('<html>').json().catch((error: unknown) => error);
 const works = async (): Promise<void> => {};
 const options = { within: '30s' } as const;
 
@@ -15,6 +16,8 @@ describe('a handler that throws', () => {
     [new TypeError('db://app:hunter2@db'), crashed(/^\.reconcile\(\) of Site .* TypeError at .*app:\*\*\*@db$/)],
     ['oops', crashed(/the string "oops"/)],
     [new TypeError('fetch failed'), []],
+    [new TypeError('terminated'), []],
+    [noJson, []],
     [new Error('the database is down'), []],
     [new TerminalError('reserved'), []],
   ])('causes one warning only for a programming error: %s', async (error, warnings) => {

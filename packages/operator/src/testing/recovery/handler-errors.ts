@@ -10,14 +10,20 @@ export interface HandlerFailure {
 
 const misuses: ReadonlySet<RuntimeErrorCode> = new Set(['OPTION_INVALID', 'CACHE_NOT_DECLARED', 'OWNER_SCOPE']);
 
-/** Whether only a change of the operator's code can end the error. `fetch` reports an unreachable server with a TypeError. */
+/** Whether only a change of the operator's code can end the error. */
 export function isProgrammingError(error: unknown): boolean {
   if (typeof error !== 'object' || error === null || !('message' in error)) return true;
   if (isRuntimeError(error)) return misuses.has(error.code);
-  const { name, code, message } = error as Error & { readonly code?: unknown };
+  const { name, code } = error as Error & { readonly code?: unknown };
   return (
-    code === 'BUILDER_INVALID' || (/^(Type|Reference|Range|Syntax|URI)Error$/.test(name) && message !== 'fetch failed')
+    code === 'BUILDER_INVALID' ||
+    (/^(Type|Reference|Range|Syntax|URI)Error$/.test(name) && !isFailedFetch(error as Error))
   );
+}
+
+/** `fetch` reports an unreachable server and a closed connection with a TypeError, and a body that is no JSON with a SyntaxError. */
+function isFailedFetch({ name, message, stack = '' }: Error): boolean {
+  return message === 'fetch failed' || message === 'terminated' || (name === 'SyntaxError' && stack.includes('undici'));
 }
 
 /** Whether the handler has decided to stop or to wait. */
