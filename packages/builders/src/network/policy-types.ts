@@ -50,8 +50,7 @@ export function removesEarlierRules(type: PolicyType): Guarantee<V1NetworkPolicy
     if (probed === undefined || sameJson(probed.spec?.[direction], rules)) return undefined;
     return {
       problem: `.denyAll${type}() does not remove the rules of an earlier edit, because edits run last`,
-      remedy:
-        'To remove them, make the call on NetworkPolicy.from(edited.toJSON()); to keep them, move it before the edit',
+      remedy: 'To remove them, omit them from that edit; to keep them, move the call before the edit',
     };
   };
 }

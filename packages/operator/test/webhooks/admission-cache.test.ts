@@ -2,13 +2,13 @@ import { ConfigMap, Namespace, Secret, ServiceAccount } from '@k8sop/builders';
 import {
   type AdmissionCache,
   type AnyKind,
-  type CachedObjects,
   customResource,
   type KubeObject,
   Manager,
   Operator,
   Type,
 } from '@k8sop/operator';
+import type { CachedObjects } from '@k8sop/runtime';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { captureWarnings } from '../process-warnings.ts';
@@ -141,8 +141,8 @@ describe('true-cache', () => {
       controller,
       fc.array(controller, { maxLength: 2 }),
       fc.nat(2),
-      async (name, ...rest) => {
-        expect(await violationsOf(kinds[name], ...rest)).toEqual([]);
+      async (name, own, others, position) => {
+        expect(await violationsOf(kinds[name], own, others, position)).toEqual([]);
       },
     );
     await fc.assert(property, { numRuns: 25 });
