@@ -28,7 +28,7 @@ describe('leaving a cluster', () => {
     ); // of two members, only one is a voter
     expect(ids((await group.record()).voters)).toEqual([leader]);
     await group.stop(leaving);
-    const warning = /^2 members \(.*\): an even number .*; set spec\.replicas to 3, or use LeaseElection/m;
+    const warning = /^2 members \(.*\): an even number .*; run 3 replicas, or in an operator use LeaseElection/m;
     expect(group.problems.join('\n')).not.toMatch(warning); // the bootstrap did not cause the warning either
     await vi.waitFor(() => expect(group.problems.join('\n')).toMatch(warning), 20_000);
   }, 120_000);

@@ -70,7 +70,7 @@ export class LeaderWatch {
     }
     return (
       `No response comes from ${this.#names(silent)}; start each on its own data directory, and check the network. ` +
-      `If they run and have a leader, this node may have been removed or replaced; ${rejoin}. ` +
+      `If they run and have a leader, this node may have been removed or replaced. Stop a replaced node; ${rejoin}. ` +
       'Only if those directories are lost and no other node has a leader, follow the steps for a lost majority'
     );
   }

@@ -266,7 +266,7 @@ export class MembershipLoop {
     this.#members.sinceMs = Number.POSITIVE_INFINITY;
     problem(
       `${count} members (${ordinals}): an even number tolerates no more failures than ${count - 1}, so ${voterTarget(count, maxVoters)} ` +
-        `vote and the others stand by; set spec.replicas to ${count + 1}${count === 2 ? ', or use LeaseElection for two replicas' : ''}`,
+        `vote and the others stand by; run ${count + 1} replicas${count === 2 ? ', or in an operator use LeaseElection for two replicas' : ''}`,
     );
   }
 
