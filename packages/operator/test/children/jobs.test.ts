@@ -39,6 +39,23 @@ it("a recreated owner waits for its predecessor's finished Job, and records an e
   expect((await done(t)).status).not.toEqual(first.status);
 });
 
+it("a recreated owner can remove its own finalizer from its predecessor's Job", async () => {
+  const operator = new Operator(Backup).owns(Job).reconcile(async (ctx) => {
+    const applied = await ctx.apply(job.set('metadata.finalizers', ['example.com/hold']));
+    for (const held of [applied].filter(({ metadata }) => metadata.deletionTimestamp))
+      await ctx.patch(held, { metadata: { finalizers: [] } });
+  });
+  await using t = await testOperator(operator, { workloads: true });
+  await create(t);
+  const first = await t.until(Job, 'nightly', (one) => one.status?.completionTime);
+  await t.delete(Backup, 'nightly');
+  await t.until(Job, 'nightly', ({ metadata }) => metadata.deletionTimestamp);
+  await create(t);
+  await t.advance('6m');
+  await t.idle();
+  expect((await t.get(Job, 'nightly'))?.metadata.uid).not.toBe(first.metadata.uid);
+});
+
 const ranTwice = [
   expect.stringMatching(/Job default\/nightly ran 2 times.*ignore: \['Job history'\].*only: 'outage-1'/s),
   { code: 'K8SOP_REPEATED_JOB' },

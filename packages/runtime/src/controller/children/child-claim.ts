@@ -12,7 +12,7 @@ import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { Parent } from './child-deletion.ts';
 import { canReference, type Holder, holdersOf } from './child-ownership.ts';
-import { type EarlierRunPorts, isEarlierRun, waitForCollection } from './earlier-run.ts';
+import { awaitsOwnFinalizer, type EarlierRunPorts, isEarlierRun, waitForCollection } from './earlier-run.ts';
 import type { FormerChildren } from './former-children.ts';
 import { type Access, accessTo, type Actor } from './object-access.ts';
 import { adoptionRejected, ownerTaken } from './ownership-errors.ts';
@@ -68,7 +68,8 @@ export class ChildClaim {
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
     // its successor.
     await existence.confirm();
-    if (isEarlierRun(present, actor)) waitForCollection(this.#ports, present, this.#parent);
+    if (isEarlierRun(present, actor) && !awaitsOwnFinalizer(present, this.#ports.spec.fieldManager))
+      waitForCollection(this.#ports, present, this.#parent);
     return claim;
   }
 

@@ -9,6 +9,7 @@ import type { Clock } from '../../clock.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
 import { findControllerRef, isKept } from '../../object/owner-ref.ts';
+import { derivedManager, type FieldSet } from '../../write/field-set.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import { RequeueError } from '../loop/author-errors.ts';
 import type { Parent } from './child-deletion.ts';
@@ -32,6 +33,14 @@ export function isEarlierRun(present: KubeObject, { owner, goneOwners, keeps }: 
   const isRestoredWithStatus = finishedMs < createdAtMs(present);
   // Timestamps have whole seconds, and a script recreates an owner within one.
   return !isRestoredWithStatus && finishedMs <= createdAtMs(owner);
+}
+
+/** Whether `run` is terminating, with a finalizer that this controller has set. A handler that waited for it could never remove that. */
+export function awaitsOwnFinalizer({ metadata }: KubeObject, fieldManager: string): boolean {
+  if (metadata.deletionTimestamp === undefined) return false;
+  const managers: readonly unknown[] = [fieldManager, derivedManager(fieldManager, 'patch')];
+  const own = metadata.managedFields?.filter(({ manager }) => managers.includes(manager)) ?? [];
+  return own.some(({ fieldsV1 }) => (fieldsV1 as FieldSet | undefined)?.['f:metadata']?.['f:finalizers'] !== undefined);
 }
 
 /** @throws RequeueError always, after an event if the wait has lasted. */
