@@ -1,5 +1,5 @@
 import type { KubeObject } from '@k8sop/builders';
-import { customResource, Operator, Type } from '@k8sop/operator';
+import { type AnyKind, customResource, Operator, Type } from '@k8sop/operator';
 import { describe, expect, it } from 'vitest';
 import { resourceOf } from '../src/commands/installation/cluster.ts';
 import { releaseOf } from '../src/commands/installation/installation.ts';
@@ -44,4 +44,22 @@ it.each(['first', 'last'])('lets the shard that has deployed %s drop a field', a
   await using t = await simulatedCluster();
   for (const one of ['first', 'last']) await applyAll((await releaseWith(Whole, one)).objects, t.cluster);
   expect(await stepsFor(await releaseWith(Partial, shard), t.cluster)).not.toEqual([]);
+});
+
+it("does not take another operator's CRD for its own because an earlier release has watched it", async () => {
+  await using t = await simulatedCluster();
+  const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });
+  const watching = async (kind: AnyKind) =>
+    releaseOf(
+      await new Operator(Site)
+        .reconcile(async () => {})
+        .watches(kind, () => [])
+        .manifests({ image: 'shop:1' }),
+    );
+  await applyAll((await releaseWith(Whole, 'other')).objects, t.cluster);
+  await applyAll(
+    (await watching({ apiVersion: 'example.org/v1', kind: 'Issuer', plural: 'issuers', namespaced: true })).objects,
+    t.cluster,
+  );
+  await expect(stepsFor(await watching(Partial), t.cluster)).rejects.toThrow(loss);
 });

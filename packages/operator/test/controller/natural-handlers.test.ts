@@ -162,6 +162,14 @@ describe('a Secret that is cached without its data', () => {
   it.each([
     ['a map function', () => apps().watches(Secret, ({ object }) => [shop].filter(() => object.type === 'x')), missing],
     ['an index', indexed, missing],
+    [
+      'an index that another watch serves in part',
+      () =>
+        indexed()
+          .watches(Secret, () => [])
+          .watches(Secret, () => [], { labels: 'a', metadataOnly: false }),
+      missing,
+    ],
     ['an index that another watch serves', () => indexed().watches(Secret, () => [], { metadataOnly: false }), []],
   ])('is read by %s', async (_, operator, warnings) => {
     await using t = await settled(operator());

@@ -10,7 +10,7 @@ const idle = async () => {};
 const pods = (options = {}) => new Operator(Pod).mutate(Pod, { on: ['CREATE'], ...options }, admit);
 const sites = (name: string) => new Operator(Site).named(name).selector(`class=${name}`).reconcile(idle);
 const besideValidator = (other: ReturnType<typeof sites>) =>
-  new Manager({ name: 'sites' }).add(sites('a').validate(admit)).add(other);
+  new Manager({ name: 'sites' }).add(sites('a').namespaces('a').validate(admit)).add(other);
 
 describe('.selector()', () => {
   const warning = [expect.stringMatching(/\.selector\(\) does not limit .* the option labels/)];
@@ -22,6 +22,11 @@ describe('.selector()', () => {
     [
       'is quiet if it limits a controller, whose label a rule may set',
       () => pods().selector('injected').reconcile(idle),
+      [],
+    ],
+    [
+      'is quiet if the two have different namespaces',
+      () => besideValidator(sites('b').namespaces('b').validate(admit)),
       [],
     ],
     ['is quiet if one controller validates for all', () => besideValidator(sites('b')), []],

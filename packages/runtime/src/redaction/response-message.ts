@@ -5,7 +5,15 @@ import { maskUrls } from './mask-urls.ts';
 /** Where clients keep the parsed response. */
 const bodyPaths = ['response.data', 'response.body', 'body', 'data'];
 /** Where APIs give their reason. */
-const messagePaths = ['message', 'error.message', 'errors.0.message', 'error_description', 'detail', 'error'];
+const messagePaths = [
+  'message',
+  'message.0',
+  'error.message',
+  'errors.0.message',
+  'error_description',
+  'detail',
+  'error',
+];
 const paths = bodyPaths.flatMap((body) => messagePaths.map((message) => `${body}.${message}`.split('.')));
 const maxChars = 1_024;
 /** Bounds a chain of causes, which may be circular. */

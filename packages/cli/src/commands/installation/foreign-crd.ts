@@ -34,14 +34,15 @@ export function foreignCrdLoss(
   return undefined;
 }
 
-/** Shards share a CRD, whose labels name the one that has deployed last. The roles of the others show that they have it too. */
+/** Shards share their CRDs, whose labels all name the one that has deployed last. The roles of the others show that they have them too. */
 function isOfInstallation(crd: KubeObject, name: InstallationName, { current, dropped }: Installation): boolean {
-  const { labels = {} } = crd.metadata;
-  if (labels['app.kubernetes.io/component'] !== 'operator') return false;
-  if (labels['app.kubernetes.io/instance'] === name.name) return true;
-  const grants = installedGrants([...current.values(), ...dropped], name);
-  return (
-    isOfK8sop(crd) && grants.some(({ resource, verbs }) => resource === crd.metadata.name && verbs.includes('watch'))
+  const hasOwnLabels = ({ metadata: { labels = {} } }: KubeObject): boolean =>
+    labels['app.kubernetes.io/component'] === 'operator' && labels['app.kubernetes.io/instance'] === name.name;
+  if (hasOwnLabels(crd)) return true;
+  const installed = [...current.values(), ...dropped];
+  if (!isOfK8sop(crd) || installed.filter(isCrd).some(hasOwnLabels)) return false;
+  return installedGrants(installed, name).some(
+    ({ resource, verbs }) => resource === crd.metadata.name && verbs.includes('watch'),
   );
 }
 

@@ -184,7 +184,8 @@ function whyNotCached<T extends KubeObject>(
   lacksData: boolean,
 ): string {
   const resource = resourceName(kind);
-  if (lacksData) return `only metadata of ${resource} is cached; declare ${dataRemedy(kind)}, or read { from: 'live' }`;
+  if (lacksData)
+    return `only metadata of ${resource} is cached; declare ${dataRemedy(kind)}, or read { from: 'live' } without an index`;
   if (informer === undefined)
     return `no informer holds ${resource}; declare the kind with .owns() or .watches(), or read { from: 'live' }`;
   const { state } = informer;

@@ -41,10 +41,15 @@ export class Indexes {
     }
   }
 
+  /** Whether the controller has the data of each object that it watches. It may still own others. */
   #cachesData(kind: ResourceKind): boolean {
-    const { owns, watches } = this.#spec;
-    const whole = [...owns, ...watches].filter(({ metadataOnly }) => metadataOnly === false);
-    return [this.#spec, ...whole].some((declared) => isSameKind(declared.kind, kind));
+    const isOfKind = (declared: { readonly kind: ResourceKind }): boolean => isSameKind(declared.kind, kind);
+    const watches = this.#spec.watches.filter(isOfKind);
+    const whole = [...this.#spec.owns.filter(isOfKind), ...watches].filter(
+      ({ metadataOnly }) => metadataOnly === false,
+    );
+    if (whole.some((one) => one.labels === undefined && !('namespaces' in one))) return true;
+    return (whole.length > 0 || isOfKind(this.#spec)) && watches.every((watch) => whole.includes(watch));
   }
 
   /** No value when the function throws, because otherwise the object could not be cached. */
