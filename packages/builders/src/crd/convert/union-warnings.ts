@@ -4,7 +4,7 @@ import type { Conversion } from './conversion.ts';
 
 type Place = 'intOrString' | 'oneOrMany' | 'tag';
 
-const wholeDefault = 'Move it to the whole union, with Type.Union(members, { default })';
+const wholeDefault = 'Set it only on the whole union, with Type.Union(members, { default })';
 
 /** By the part of a union that has lost a rule or a default. */
 const remedies: Record<Place, { readonly rule: string; readonly default: string }> = {
