@@ -29,3 +29,14 @@ it('waitForLeadership rejects with the error of a failed node', async () => {
   gate.fail(new Error('the disk is gone'));
   await expect(waiting).rejects.toThrow('the disk is gone');
 });
+
+it('guard runs no work during the takeover grace', async () => {
+  const clock = new ManualClock();
+  const gate = new LeaseGate({ clock, takeoverGraceMs: 3_000, confirm: async () => {}, onStopped: () => {} });
+  gate.grant({ clusterId: 'c', generation: 1, term: 1, remainingMs: () => 10_000 });
+  await using election = new LeaderElection(gate);
+  await expect(election.guard(async () => 'early')).rejects.toMatchObject({ code: 'LEADERSHIP_LOST' });
+  clock.advance(3_000);
+  await election.waitForLeadership({ signal });
+  expect(await election.guard(async () => 'in time')).toBe('in time');
+});

@@ -7,6 +7,8 @@ export class LeaderElection implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #working = new Set<Promise<unknown>>();
   readonly #running: Promise<void>;
+  /** Whether the gate has admitted work. During `.takeoverGrace()` it only holds the lease. */
+  #mayWork = false;
   #won = Promise.withResolvers<Leadership>();
 
   /** Becomes the gate's only user. */
@@ -18,7 +20,11 @@ export class LeaderElection implements AsyncDisposable {
 
   /** Whether this process is the leader right now, read from the lease itself. */
   get isLeader(): boolean {
-    return this.#gate.current !== undefined;
+    return this.#current !== undefined;
+  }
+
+  get #current(): Leadership | undefined {
+    return this.#mayWork ? this.#gate.current : undefined;
   }
 
   /** Resolves once this process leads. @throws the signal's reason; `SHUTTING_DOWN` after it was disposed; the error of a failed node. */
@@ -26,7 +32,7 @@ export class LeaderElection implements AsyncDisposable {
     const ended = AbortSignal.any([signal, this.#stop.signal]);
     for (;;) {
       ended.throwIfAborted();
-      const { current } = this.#gate;
+      const current = this.#current;
       if (current !== undefined) return current;
       await Promise.race([this.#won.promise, rejected(ended)]);
     }
@@ -37,7 +43,7 @@ export class LeaderElection implements AsyncDisposable {
    * until the lease expires. @throws `LEADERSHIP_LOST` on a standby, and if the leadership ended before the work did.
    */
   async guard<T>(work: (leadership: Leadership) => Promise<T>): Promise<T> {
-    const leadership = this.#gate.current;
+    const leadership = this.#current;
     if (leadership === undefined) throw new RuntimeError('LEADERSHIP_LOST', 'this process is not the leader');
     const running = work(leadership);
     const settled = running.then(
@@ -58,12 +64,14 @@ export class LeaderElection implements AsyncDisposable {
   }
 
   async #lead(leadership: Leadership): Promise<void> {
+    this.#mayWork = true;
     this.#won.resolve(leadership);
     this.#won = Promise.withResolvers();
     await new Promise<void>((done) => {
       if (leadership.signal.aborted) done();
       else leadership.signal.addEventListener('abort', () => done(), { once: true });
     });
+    this.#mayWork = false;
     await Promise.all(this.#working);
   }
 }

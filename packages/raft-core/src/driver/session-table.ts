@@ -2,6 +2,7 @@
  * Exactly-once commands: the last result of each client. It is identical on all nodes, because it changes only at apply
  * and is part of snapshots. Bounded: the least recently used client is evicted first.
  */
+import { assertBytes } from './bytes.ts';
 import { isOpenedId, type Session } from './command-envelope.ts';
 
 /** What to do with a command: apply it, return its cached result, or reject it because the result is gone. */
@@ -51,7 +52,10 @@ export class SessionTable {
   /** Bytes for a snapshot: `count u32`, then `id length u8, id, sequence f64, result length u32, result` each. */
   encode(): Uint8Array {
     let sizeBytes = 4;
-    for (const [id, { result }] of this.#results) sizeBytes += 13 + id.length + result.byteLength;
+    for (const [id, { result }] of this.#results) {
+      assertBytes("a result of the state machine's apply", result);
+      sizeBytes += 13 + id.length + result.byteLength;
+    }
     const bytes = new Uint8Array(sizeBytes);
     const view = new DataView(bytes.buffer);
     view.setUint32(0, this.#results.size);

@@ -5,6 +5,7 @@ import { isRaftError, type RaftError } from '../errors.ts';
 import type { LogIndex, Term } from '../ids.ts';
 import type { LogStore, WaitOptions } from '../ports/log-store.ts';
 import type { SnapshotMeta, SnapshotRef } from '../snapshot.ts';
+import { assertBytes } from './bytes.ts';
 import type { DriverLimits } from './driver-options.ts';
 
 export class SnapshotMaker {
@@ -47,7 +48,7 @@ export class SnapshotMaker {
     return { ...now, term: this.#lastTerm };
   }
 
-  /** Writes an image. Returns the error if the disk is full; the next snapshot comes when it is due. */
+  /** Writes an image. Returns the error if the disk is full or the image is not bytes; the next snapshot comes when it is due. */
   async write(
     meta: SnapshotMeta,
     image: AsyncIterable<Uint8Array>,
@@ -57,13 +58,16 @@ export class SnapshotMaker {
     try {
       const sink = await store.createSnapshot(meta, wait);
       try {
-        for await (const chunk of image) await sink.write(chunk, wait);
+        for await (const chunk of image) {
+          assertBytes("a chunk of the state machine's snapshot", chunk); // a Readable of strings has the right type
+          await sink.write(chunk, wait);
+        }
         return await sink.finish(wait);
       } finally {
         await sink[Symbol.asyncDispose]();
       }
     } catch (error) {
-      if (isRaftError(error, 'STORAGE_FULL')) return error;
+      if (isRaftError(error, 'STORAGE_FULL') || isRaftError(error, 'RAFT_INVALID_INPUT')) return error;
       throw error;
     } finally {
       this.#running = false;

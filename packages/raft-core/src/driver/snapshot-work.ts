@@ -95,7 +95,7 @@ export class SnapshotWork {
         this.#maker.write(meta, image, store, wait),
       );
       if (isRaftError(snapshot)) {
-        this.#foundDiskFull(snapshot);
+        this.#skipSnapshot(snapshot);
         return;
       }
       const tookMs = clock.nowMs() - startedMs;
@@ -106,7 +106,7 @@ export class SnapshotWork {
   }
 
   /** The snapshot is not retried before the next is due, because each attempt pauses applying. */
-  #foundDiskFull(cause: RaftError): void {
+  #skipSnapshot(cause: RaftError): void {
     this.#requestedIndex = 0;
     this.#begunIndex = 0;
     this.releaseHeldEntries();

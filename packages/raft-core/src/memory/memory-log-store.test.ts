@@ -17,6 +17,13 @@ async function receive(store: MemoryLogStore, index: number): Promise<void> {
   await sink.finish(wait);
 }
 
+it('copies a chunk of a snapshot, because its writer may reuse the Buffer', async () => {
+  const sink = await openMemoryLogStore({ uuid: 'u' }).createSnapshot(snapshotAt(1), wait);
+  const chunk = Buffer.alloc(1);
+  for (const byte of content) await sink.write(chunk.fill(byte), wait);
+  expect((await sink.finish(wait)).checksum).toBe(crc32(content));
+});
+
 describe('received snapshots', () => {
   it('are kept until they are installed, even if others arrive', async () => {
     const store = openMemoryLogStore({ uuid: 'u' });

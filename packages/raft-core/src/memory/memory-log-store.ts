@@ -264,7 +264,7 @@ class MemorySink implements SnapshotSink {
 
   async write(chunk: Uint8Array, { signal }: WaitOptions): Promise<void> {
     signal.throwIfAborted();
-    this.#chunks.push(chunk.slice());
+    this.#chunks.push(new Uint8Array(chunk)); // the `slice` of a Buffer is no copy
   }
 
   async finish({ signal }: WaitOptions): Promise<SnapshotRef> {

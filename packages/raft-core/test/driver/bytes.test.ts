@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { DiskWorld } from './disk-world.ts';
 
@@ -21,4 +22,14 @@ it('a replayed command is a plain Uint8Array, also if the store returns a Buffer
   await world.start(1);
   await world.run(80);
   expect(world.node(1).machine.commands.map(({ constructor }) => constructor)).toEqual([Uint8Array]);
+});
+
+it('a snapshot of strings is reported with the conversion, and the node keeps running', async () => {
+  await using world = new DiskWorld([1], { snapshotEntries: 5 });
+  await world.start(1);
+  world.node(1).machine.snapshot = () => Readable.from(['{}']) as never;
+  await world.run(80);
+  for (const text of 'a b c d e f'.split(' ')) await world.write(text);
+  expect(world.node(1).problems[0]?.message).toMatch(/no snapshot was taken.*has the type string.*Buffer\.from/);
+  expect(world.node(1).machine.commands).toHaveLength(6);
 });
