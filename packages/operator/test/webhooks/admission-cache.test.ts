@@ -176,6 +176,18 @@ describe("a webhook's cache", () => {
     expect(warnings).toEqual([expect.stringContaining('metadataOnly: false')]);
   });
 
+  it("warns of a neighbour's index that covers less than its own watch", async () => {
+    const neighbour = new Operator(ConfigMap)
+      .selector('other')
+      .index('all', () => 'all')
+      .reconcile(idle);
+    await using t = await withRule(sites().watches(ConfigMap, none), [neighbour]);
+    const warnings = captureWarnings();
+    await t.apply(policy);
+    expect(await t.read((cache) => cache.list(ConfigMap, { index: { name: 'all', value: 'all' } }))).toEqual([]);
+    expect(warnings).toEqual([expect.stringContaining('declare it with .index()')]);
+  });
+
   it('warns of a get without a namespace', async () => {
     await using t = await withRule(sites().watches(ConfigMap, none));
     const warnings = captureWarnings();

@@ -24,6 +24,8 @@ export function admissionCache(
     const namespace = kind.namespaced ? wanted : undefined;
     const covering = informersIn(all, kind, namespace);
     const informers = visibleInformers(spec, kind, covering, own, index);
+    if (index !== undefined && covering.some((one) => own.includes(one) && !informers.includes(one)))
+      warnOfForeignIndex(spec, kind, index);
     const lacksData = informers.some(({ metadataOnly }) => metadataOnly);
     const dataSources = lacksData ? covering.filter(({ metadataOnly }) => !metadataOnly) : [];
     if (namespace === undefined) warnIfDenied(informers, spec);
@@ -64,11 +66,20 @@ function visibleInformers(
   if (all.length < 2) return all;
   const canServe = (informer: Informer<KubeObject>): boolean =>
     index === undefined || index === 'namespace' || informer.hasIndex?.(index) !== false;
-  const own = all.filter((informer) => declared.includes(informer) && canServe(informer));
+  const own = all.filter((informer) => declared.includes(informer));
   const shared = hasScopedWatch(spec.watches, kind) ? all : wholeFirst(all).slice(0, 1);
-  if (own.length === 0) return shared;
+  if (own.length === 0 || !own.every(canServe)) return shared;
   const isWatched = spec.watches.some((watched) => isSameKind(watched.kind, kind));
   return isWatched ? own : [...shared.filter(canServe), ...own];
+}
+
+function warnOfForeignIndex({ name }: WebhookSpec, { kind }: AnyKind, index: string): void {
+  const problem = `${name}: the index "${index}" of ${kind} is not this operator's, so it covers only the objects of the controller that declares it`;
+  warnOnce(
+    'K8SOP_CACHE_READ',
+    problem,
+    `${problem}; declare it with .index(), which needs .reconcile(), or filter a list`,
+  );
 }
 
 /** For a read across namespaces. An error would deny the requests of all namespaces for the sake of one. */
