@@ -249,6 +249,16 @@ describe.concurrent('k8sop deploy', () => {
     });
   });
 
+  it('warns if only the pods have the variable that limits what the operator watches', async () => {
+    await using t = await startCluster();
+    await t.kubectl.run(['create', 'namespace', 'shop']);
+    await t.kubectl.run(['create', 'configmap', 'scope', '--namespace=shop', '--from-literal=WATCH=default']);
+    expect(await t.start([...deploying('shop:1'), '--env-from=configmap/scope']).ended).toMatchObject({
+      code: 0,
+      err: expect.stringContaining('so the RBAC of this release does not fit them'),
+    });
+  });
+
   it('names the server that it cannot reach', async () => {
     await using t = await startCluster();
     await t.api.stop();

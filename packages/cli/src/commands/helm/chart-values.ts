@@ -39,7 +39,7 @@ const values: Readonly<Record<string, readonly [description: string, schema: obj
   webhookPort: ['with webhooks: such as 10250', optional(['integer'], { minimum: 1, maximum: 65_535 })],
   crds: ['false leaves the CRDs to another release', optional(['boolean'])],
   shard: [
-    'for a further release: names its RBAC objects and its leader election, such as sites-b',
+    'for a further release: names its RBAC objects, and permits the leader election that your code names so, such as sites-b',
     optional(['string'], { pattern: '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$' }),
   ],
   clusterDomain: ["with RaftConfig: the cluster's DNS domain", optional(['string'], { pattern: '^[a-z0-9.-]*$' })],
