@@ -13,7 +13,7 @@ export function codeOf(page: string): readonly string[] {
 
 /** The exports of a module, or the top-level constants of a code block without its test. */
 export async function loadExample({ file, marker = '' }: Pick<RecoveryCase, 'file' | 'marker'>): Promise<Declarations> {
-  if (file.endsWith('.ts')) return (await import(new URL(file, root).href)) as Declarations;
+  if (!file.endsWith('.md')) return (await import(new URL(file, root).href)) as Declarations;
   const block = codeOf(file).find((code) => code.includes(marker));
   if (block === undefined) throw new Error('no code block contains the marker');
   // Under Vitest, a module of its own would import a second copy of the packages.

@@ -401,7 +401,8 @@ const recipes: readonly Recipe[] = [
   {
     page: external,
     marker: 'scramVerifier',
-    modules: ['apps/postgres-operator/src/databases.ts', 'apps/postgres-operator/test/stand-in.ts'],
+    // The query loads a second copy, because the sample's own test closes its server.
+    modules: ['apps/postgres-operator/src/databases.ts', 'apps/postgres-operator/test/stand-in.ts?copy'],
     kind: 'Database',
     firstDay: (run) => run.put({ name: 'shop' }),
     behaviours: {

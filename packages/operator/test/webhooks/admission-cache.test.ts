@@ -1,3 +1,4 @@
+/** Invariant `true-cache`. */
 import { ConfigMap, Namespace, Secret, ServiceAccount } from '@k8sop/builders';
 import {
   type AdmissionCache,
