@@ -290,3 +290,7 @@ it('repeats the warning of a write after its reconcile has returned', async () =
   await (await late.promise).setStatus({ phase: 'Up' });
   expect(t.warnings).toEqual(warned(/^K8SOP_UNAWAITED_WRITE: /));
 });
+
+it('rejects a list of kinds in .uses(), and shows the right call', () => {
+  expect(() => apps().uses([Secret] as never, ['get'])).toThrow(".uses(Secret, ['get'])");
+});

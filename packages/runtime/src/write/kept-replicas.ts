@@ -2,12 +2,13 @@
  * When an apply stops setting the replicas of a workload, to leave them to an autoscaler, the server would reset them
  * to 1. So they are first applied under a separate field manager, until another client scales.
  */
-import type { KubeClient } from '../client/kube-client.ts';
 import { isServerStatus } from '../client/status-error.ts';
 import { asJson, type KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
-import { appliedFields } from './field-set.ts';
+import { appliedFields, applyEntry } from './field-set.ts';
 import type { ApplyRequest } from './object-writer.ts';
+import { readLive } from './repairs/outdated-read.ts';
+import type { WriteClient } from './attempt.ts';
 
 export const replicasManager = 'k8sop-replicas';
 
@@ -19,18 +20,27 @@ export function replicasOf(object: KubeObject): number | undefined {
   return replicas;
 }
 
+/** Whether `stored` has no pods only because it has kept an earlier count of 0. */
+export function isKeptAtZero(desired: KubeObject, stored: KubeObject): boolean {
+  if (replicasOf(stored) !== 0 || replicasOf(desired) !== undefined) return false;
+  return applyEntry(stored, { fieldManager: replicasManager }) !== undefined;
+}
+
 /** The object with its replicas transferred to that manager; undefined if the apply does not drop them. */
 export async function keepReplicas<T extends KubeObject>(
-  client: Pick<KubeClient, 'apply'>,
-  { kind, desired, fieldManager, subresource, dryRun, signal, fence }: ApplyRequest<T>,
+  client: WriteClient,
+  request: ApplyRequest<T>,
   live: T,
 ): Promise<T | undefined> {
-  if (dryRun === true || replicasOf(desired) !== undefined) return undefined;
-  const replicas = replicasOf(live);
+  const { kind, desired, fieldManager, subresource, dryRun, signal, fence } = request;
+  if (dryRun === true || desired.apiVersion !== 'apps/v1' || replicasOf(desired) !== undefined) return undefined;
   const { apiVersion, metadata } = live;
   const isOurs =
     appliedFields(live, { fieldManager, apiVersion, subresource })?.['f:spec']?.['f:replicas'] !== undefined;
-  if (replicas === undefined || !isOurs) return undefined;
+  if (!isOurs) return undefined;
+  // A `metadataOnly` cache lacks the count.
+  const replicas = replicasOf(live) ?? replicasOf((await readLive(client, request))?.live ?? live);
+  if (replicas === undefined) return undefined;
   const { name, namespace, uid } = metadata;
   const kept = { apiVersion, kind: live.kind, metadata: { name, namespace, uid }, spec: { replicas } };
   try {

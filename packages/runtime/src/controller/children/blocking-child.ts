@@ -5,7 +5,8 @@
 import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
-import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import { refersToKind } from '../../object/owner-ref.ts';
+import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
 import { formatSelector } from '@k8sop/builders/syntax';
@@ -40,9 +41,19 @@ const normalWaits = ['ContainerCreating', 'PodInitializing'];
 export async function explainBlocker(ports: Ports, facts: Facts, condition: ConditionInput): Promise<ConditionInput> {
   const blocker = blockerOf(condition);
   if (blocker === undefined) return condition;
+  warnOfMissingStatus(ports, blocker);
   return blocker.waitsFor === 'pods'
     ? await withPodProblem(ports, facts, condition, blocker)
     : checkMissingCondition(ports, facts, condition, blocker);
+}
+
+/** An apply that is not sent returns no status for a `metadataOnly` kind. */
+function warnOfMissingStatus({ spec, advice }: Ports, { child, waitsFor }: Blocker): void {
+  if (waitsFor !== 'pods') return; // a new custom resource has no status either
+  const owned = spec.owns.find(({ kind, metadataOnly }) => metadataOnly === true && refersToKind(kind, child));
+  if (owned === undefined || 'status' in child) return;
+  const message = 'Condition.readyAs got a child without its status; remove metadataOnly from its kind in .owns()';
+  advice.give(`status of ${kindId(child)}`, message, owned.kind, { code: 'K8SOP_MISSING_STATUS' });
 }
 
 function checkMissingCondition(

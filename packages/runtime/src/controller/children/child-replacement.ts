@@ -148,7 +148,7 @@ export class ChildReplacement {
       const message = `${child} was just replaced and would have to be replaced again, although ${owner.kind} ${owner.metadata.name} has not changed; apply the same child for the same spec`;
       throw new RequeueError(message, { after: `${Math.ceil(backoffMs)}ms`, cause: rejection });
     }
-    this.#noteDeletion(present, owner);
+    this.#noteDeletion(live, owner);
     const propagationPolicy = onImmutable === 'orphan' ? 'Orphan' : 'Foreground';
     // A deletion whose response was lost has changed the generation too.
     const isWanted = (object: KubeObject): boolean =>
