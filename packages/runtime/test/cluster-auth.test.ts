@@ -104,6 +104,17 @@ describe('kubeconfig', () => {
     (await watch()).close();
   });
 
+  it('stays in its context when current-context changes, and still gets a rotated token', async () => {
+    const auth = await openWith(kubeconfig({}));
+    const config = JSON.parse(kubeconfig({ current: 'prod', user: { token: 'second-token' } }));
+    config.clusters.push({ name: 'prod', cluster: { server: 'https://prod.example' } });
+    config.contexts.push({ name: 'prod', context: { cluster: 'prod', user: 'u' } });
+    await writeFile(file, JSON.stringify(config));
+    auth.reload();
+    const expected = { server: server.url, headers: { authorization: 'Bearer second-token' } };
+    expect(await auth.credentials({ signal })).toMatchObject(expected);
+  });
+
   it('authenticates with a client certificate', async () => {
     const pair = await server.authority?.issueClient('cert-user', ['system:masters']);
     const encode = (pem: string | undefined): string => Buffer.from(String(pem)).toString('base64');

@@ -33,6 +33,7 @@ export interface KubeconfigAuthOptions extends KubeconfigChoice {
 
 /** The contents of the files, without the credentials that a plugin adds. */
 interface FileConfig {
+  readonly contextName: string;
   readonly clusterName: string;
   readonly credentials: Credentials;
   readonly issuer: CredentialIssuer | undefined;
@@ -65,7 +66,9 @@ export class KubeconfigAuth implements ClusterAuth {
    */
   static async open(options: KubeconfigAuthOptions): Promise<KubeconfigAuth> {
     const clock = options.clock ?? systemClock;
-    return new KubeconfigAuth(options, clock, await readFileConfig(options, clock));
+    const configured = await readFileConfig(options, clock);
+    // A later `kubectl config use-context` must not move this process to another cluster.
+    return new KubeconfigAuth({ ...options, context: configured.contextName }, clock, configured);
   }
 
   get clusterName(): string {
@@ -182,6 +185,7 @@ async function readFileConfig(options: KubeconfigAuthOptions, clock: Clock): Pro
   const configured = token === undefined ? basic : `Bearer ${token.value}`;
   const authorization = sendsCredentials ? configured : undefined;
   return {
+    contextName: context.name,
     clusterName: context.clusterName,
     credentials: {
       server: server.value.replace(/\/+$/, ''),
