@@ -201,12 +201,19 @@ function writeApiReference(): void {
   const tsconfig = join(pages, '.entries/tsconfig.json');
   runQuietly(site, 'node_modules/.bin/typedoc', '--tsconfig', tsconfig, '--out', join(pages, 'api'), ...modules);
   rmSync(join(pages, '.entries'), { recursive: true });
+  nameDestructuredParameters();
   const defineConfig = 'api/k8sop/functions/defineConfig.md';
   const [example] = codeBlocks(markdownOf('docs/reference/configuration.md'));
   write(
     defineConfig,
     `${readFileSync(join(pages, defineConfig), 'utf8')}\n## Example\n\n\`\`\`ts\n${example?.code}\`\`\`\n\n[Configuration](/docs/reference/configuration.md) explains the settings and the targets.\n`,
   );
+}
+
+/** A destructured parameter has no name, so TypeDoc prints a placeholder. */
+function nameDestructuredParameters(): void {
+  for (const file of globSync('api/**/*.md', { cwd: pages }))
+    write(file, readFileSync(join(pages, file), 'utf8').replaceAll(/(\\?_){2}namedParameters/g, 'input'));
 }
 
 /** Classes, functions and constants; each entry's own page lists its types, too. */
