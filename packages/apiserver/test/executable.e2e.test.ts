@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { AuthorizationV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 const run = promisify(execFile);
 const packageDirectory = fileURLToPath(new URL('..', import.meta.url));
@@ -59,4 +59,18 @@ describe('the packed executable', () => {
     const failed = await run(process.execPath, [executable, '--port', 'x']).catch((error: unknown) => error);
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining('--port x is not a number') });
   });
+});
+
+it.each(['SIGINT', 'SIGHUP'] as const)('exits 0 on %s, and removes its temporary kubeconfig', async (signal) => {
+  const source = join(packageDirectory, 'src/bin/k8sop-apiserver.ts');
+  const child = spawn(process.execPath, ['--conditions=@k8sop/source', source], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const [line] = await once(child.stdout.setEncoding('utf8'), 'data');
+  const file = String(line).replace('KUBECONFIG=', '').trim();
+  expect(await readFile(file, 'utf8')).toContain('current-context: k8sop');
+  child.kill(signal);
+  expect(await once(child, 'exit')).toEqual([0, null]);
+  await expect(readFile(file)).rejects.toMatchObject({ code: 'ENOENT' });
 });
