@@ -13,6 +13,7 @@ import { convertUnion } from './convert-union.ts';
 import { convertValidation } from './convert-validation.ts';
 import { convertValues, intOrString, withDeclaredType } from './convert-values.ts';
 import type { CrdProblemCode } from '../crd-problem.ts';
+import { warnOfDroppedKeywords } from './dropped-keywords.ts';
 import { commonKeywords, extensionKeywords, rejectedKeywords, strippedKeywords, typeKeywords } from './keyword.ts';
 import { clientOnlyMark, isJsonSchema, type JsonSchema, kindMark, listedValues } from '../schema/schema-marks.ts';
 import { showValue, textOf } from '../show-value.ts';
@@ -101,7 +102,11 @@ function convertNode(schema: unknown, path: string, conversion: Conversion): Str
   rejectKeywords(schema, path, conversion);
   if ('$ref' in schema) return conversion.reference(schema, path);
   const members = soleCombination(schema);
-  if (members !== undefined) return withCommon(combine(schema, members, path, conversion), schema, path, conversion);
+  if (members !== undefined) {
+    const combined = withCommon(combine(schema, members, path, conversion), schema, path, conversion);
+    warnOfDroppedKeywords(schema, schema[members] as readonly unknown[], combined, path, conversion);
+    return combined;
+  }
   const converted = convertTyped(schema, path, conversion);
   return withCommon(withCombinations(converted, schema, path, conversion), schema, path, conversion);
 }
@@ -247,7 +252,9 @@ function convertTypeList(
 ): StructuralSchema {
   const { type: _types, title: _title, description: _description, default: _default, ...rest } = schema;
   const members = types.map((type) => (type === 'null' ? { type } : onlyKeywordsOf(rest, textOf(type))));
-  return convertUnion(members, path, conversion);
+  const converted = convertUnion(members, path, conversion);
+  warnOfDroppedKeywords(schema, members, converted, path, conversion);
+  return converted;
 }
 
 function onlyKeywordsOf(schema: JsonSchema, type: string): JsonSchema {
