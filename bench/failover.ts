@@ -13,7 +13,8 @@
  * garbage before each round, as real ones do not pause for it. `--saturate` keeps one core busy. With
  * `--dns-lag` each restarted replica has another address, which DNS serves so many seconds late, as a cluster's caches
  * do. `flagged` counts the overlaps whose writer logged that it was paused during the write; `late` are all writes so
- * logged, carried out or rejected. A figure over its gate, or any overlap, exits with code 1; the gates are for the
+ * logged, carried out or rejected. The median crash must be faster than etcd's, and the median SIGTERM faster than
+ * that crash. A missed gate, or any overlap, exits with code 1; the gates are for the
  * default timeout and a host with nothing else to do. An interrupted run reports the rounds it has, and exits with code
  * 1 too. A slow round prints on stderr what each replica logged meanwhile, and what the API server rejected.
  *
@@ -44,6 +45,7 @@ import { takeOver } from '../e2e/harness/take-over.ts';
 import { EtcdCluster, type EtcdTimeouts, etcdVersion } from './failover-etcd.ts';
 
 type Variant = 'crash' | 'sigterm' | 'sigstop' | 'partition';
+type Comparison = 'faster' | 'not faster' | 'not compared';
 
 const objects = 50;
 const everyMs = 5;
@@ -55,14 +57,6 @@ const longFaultMs = 1_000;
 
 /** Replicas log an election once it is over, 50 ms later. */
 const loggedMs = 100;
-
-/** What an idle host must reach, in ms. */
-const gates: Readonly<Record<Variant, Partial<Quantiles>>> = {
-  crash: { p50: 200, max: 350 },
-  sigterm: { p50: 60 },
-  sigstop: { p99: 450 },
-  partition: { p99: 450 },
-};
 
 /** Slower rounds print their timeline on stderr. */
 const slowMs: Readonly<Record<Variant, number>> = { crash: 200, sigterm: 120, sigstop: 350, partition: 350 };
@@ -257,7 +251,14 @@ function report(): void {
   const afterRaise = Object.fromEntries(
     [...afterRaiseMs].map(([variant, ms]) => [variant, { rounds: ms.length, ...quantilesOf(ms) }]),
   );
-  const missed = [...results].flatMap(([variant, { failoverMs }]) => missedGates(variant, quantilesOf(failoverMs)));
+  const crashMs = results.get('crash')?.failoverMs;
+  const gates = {
+    'crash against etcd': comparison(crashMs, etcdMs),
+    'sigterm against crash': comparison(results.get('sigterm')?.failoverMs, crashMs),
+  };
+  const missed = Object.entries(gates)
+    .filter(([, result]) => result === 'not faster')
+    .map(([gate, result]) => `${gate}: ${result}`);
   if (gated && raisedToMs !== undefined) missed.push(`the election timeout was raised to ${raisedToMs} ms`);
   if (complete < rounds) missed.push(`interrupted after ${complete} of ${rounds} rounds`);
   const setting = {
@@ -283,17 +284,17 @@ function report(): void {
       flagged,
       late: late.count,
       strayLapses,
+      gates,
       missed,
     }),
   );
   if (!ok) process.exitCode = 1;
 }
 
-function missedGates(variant: Variant, found: Quantiles): string[] {
-  if (!gated) return [];
-  return Object.entries(gates[variant])
-    .filter(([name, limit]) => found[name as keyof Quantiles] > limit)
-    .map(([name, limit]) => `${variant} ${name} ${found[name as keyof Quantiles]} > ${limit} ms`);
+/** Times in milliseconds would measure the machine, so each gate compares two medians of this run. */
+function comparison(ownMs: readonly number[] = [], otherMs: readonly number[] = []): Comparison {
+  if (!gated || ownMs.length === 0 || otherMs.length === 0) return 'not compared';
+  return quantilesOf(ownMs).p50 < quantilesOf(otherMs).p50 ? 'faster' : 'not faster';
 }
 
 function medians(steps: readonly FailoverSteps[]): Record<string, number> {
@@ -345,8 +346,8 @@ function readOptions(): Options {
     if (!Number.isInteger(rounds) || rounds < 1)
       throw new Error(`--rounds ${values.rounds} is not a whole number of at least 1`);
     const variants = variant.split(',').map((name) => {
-      if (name in gates) return name as Variant;
-      throw new Error(`--variant "${name}" is not one of ${Object.keys(gates).join(', ')}`);
+      if (name in slowMs) return name as Variant;
+      throw new Error(`--variant "${name}" is not one of ${Object.keys(slowMs).join(', ')}`);
     });
     const electionTimeoutMs = Number(timeout ?? defaultTimeoutMs);
     if (electionTimeoutMs % 10 !== 0 || electionTimeoutMs < 100 || electionTimeoutMs > 1_000)
