@@ -46,7 +46,7 @@ export class ClusterRole extends ClusterManifest<V1ClusterRole> {
     return next.withLimitChecksOf(rule, added, ({ rules }) => rules);
   }
 
-  /** Aggregates the rules of all ClusterRoles with these labels. The control plane then fills `rules`. */
+  /** Aggregates the rules of all ClusterRoles with these labels. The control plane then overwrites `rules`. */
   aggregate(selector: SelectorLike | undefined): this {
     if (selector === undefined) return this;
     const selectors = this.state.fields.aggregationRule?.clusterRoleSelectors ?? [];
