@@ -33,10 +33,10 @@ publicHoistPattern:
 catalog:
   "@bufbuild/protobuf": 2.17.0
   "@grpc/grpc-js": 1.14.7
-  "@kubernetes/client-node": 2.0.1
-  "@peculiar/x509": 2.2.0
+  "@kubernetes/client-node": 2.0.2
+  "@peculiar/x509": 3.1.0
   reflect-metadata: 0.2.2
-  safe-stable-stringify: 2.5.0
-  typebox: 1.4.3
+  safe-stable-stringify: 3.0.1
+  typebox: 1.4.9
   undici: 8.14.1
   yaml: 2.9.1

@@ -1,2 +1,3 @@
+# Vite stays at version 5, which the newest VitePress requires.
 allowBuilds:
   esbuild: false

@@ -19,7 +19,7 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   'kill follower': async (stage) => kill(await follower(stage)),
   'kill two': async (stage) => {
     const leader = await stage.awaitLeader();
-    await Promise.all([kill(leader), kill(await follower(stage))]);
+    await Promise.all([kill(leader), follower(stage).then(kill)]);
   },
   'kill all': async (stage) => void (await Promise.all(members(stage).map(kill))),
   'end leader': async (stage) => end(await stage.awaitLeader()),

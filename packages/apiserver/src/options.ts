@@ -30,12 +30,7 @@ export interface StoredChange {
 }
 
 export type ControllerName =
-  | 'namespaces'
-  | 'garbage-collector'
-  | 'cluster-roles'
-  | 'quotas'
-  | 'certificates'
-  | 'policies';
+  'namespaces' | 'garbage-collector' | 'cluster-roles' | 'quotas' | 'certificates' | 'policies';
 
 export interface ApiServerOptions {
   /** TCP port on loopback; 0 picks a free port. @default 0 */

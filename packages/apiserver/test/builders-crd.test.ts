@@ -13,7 +13,7 @@ import {
   Quantity,
   Raw,
 } from '@k8sop/builders/crd';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Type } from 'typebox';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { legalSchema } from '../../builders/test/properties/random-schema.ts';
@@ -121,8 +121,8 @@ describe('the CRD', () => {
     expect(resources.resources).toContainEqual(expect.objectContaining({ name: 'samplers', kind: 'Sampler' }));
   });
 
-  it('random schemas pass the structural check of the server', () => {
-    fc.assert(
+  it('random schemas pass the structural check of the server', async () => {
+    await fc.assert(
       fc.property(legalSchema, (spec) => {
         const definition = customResource({ group: 'example.com', version: 'v1', kind: 'Thing', spec }).crd().toJSON();
         expect(validateCrd(withStoredVersions(defaultCrd(definition as unknown as JsonObject)))).toEqual([]);

@@ -1,7 +1,7 @@
 /** The builders' lint and the server validate CRDs and their patterns independently, and must agree. */
 import { manifests } from '@k8sop/builders';
 import { checkCrd, type CustomResourceDefinition, valueProblem } from '@k8sop/builders/crd';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RE2JS } from 're2js';
 import { describe, expect, it } from 'vitest';
 import { serveTests } from './serve-tests.ts';
@@ -88,11 +88,11 @@ describe('patterns', () => {
     return values.map((value) => valueProblem(value, { type: 'string', pattern }) === undefined);
   }
 
-  it("mean the same to the builders as to the server's RE2 engine", () => {
+  it("mean the same to the builders as to the server's RE2 engine", async () => {
     const property = fc.property(patterns, texts, (pattern, values) => {
       expect(byBuilders(pattern, values)).toEqual(byServer(pattern, values));
     });
-    fc.assert(property, { numRuns: 2000 });
+    await fc.assert(property, { numRuns: 2000 });
   });
 
   it('are matched without backtracking', () => {

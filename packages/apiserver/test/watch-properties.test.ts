@@ -1,5 +1,5 @@
 /** The guarantees of a watch, checked on random histories: a watcher rebuilds the server's state from events alone. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { configMap, type WatchEvent } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';
@@ -50,7 +50,7 @@ async function listed(): Promise<{ state: Map<string, string>; revision: string 
 
 it('rebuilds the listed state from events, also across a reconnect, without loss, duplicates or reordering', async () => {
   await fc.assert(
-    fc.asyncProperty(steps, steps, async (before, after) => {
+    fc.property(steps, steps, async (before, after) => {
       const start = await listed();
       const known = new Map(start.state);
       const watch = (revision: string) => client.watch(`${path}?watch=1&${selector}&resourceVersion=${revision}`);

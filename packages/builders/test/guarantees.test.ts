@@ -10,7 +10,7 @@ import {
   Secret,
   strict,
 } from '@k8sop/builders';
-import fc, { assert } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readAt, writeAt } from '../src/edit/field-path.ts';
 import type { Fluent } from '../src/fluent.ts';
@@ -86,11 +86,11 @@ function keptOrWarned<T extends object, B extends Fluent<T>>(subject: Subject<T,
 }
 
 describe('a builder warns exactly if a guarantee is broken and not overridden', () => {
-  it('.restricted() hardens every container', () => {
+  it('.restricted() hardens every container', async () => {
     const setup = { name: 'setup', image: 'app:1' };
     const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
     const rules = { 'pod-security-restricted': 'error' } as const;
-    assert(
+    await fc.assert(
       keptOrWarned({
         start: web,
         from: (object) => Deployment.from(object),
@@ -109,8 +109,8 @@ describe('a builder warns exactly if a guarantee is broken and not overridden', 
   it.each([
     ['denyAllEgress', 'Egress', 'ingress', 'Ingress'],
     ['denyAllIngress', 'Ingress', 'egress', 'Egress'],
-  ] as const)('.%s() lists each direction with rules in policyTypes', (call, own, field, other) => {
-    assert(
+  ] as const)('.%s() lists each direction with rules in policyTypes', async (call, own, field, other) => {
+    await fc.assert(
       keptOrWarned({
         start: new NetworkPolicy('web'),
         from: (object) => NetworkPolicy.from(object),
@@ -123,8 +123,8 @@ describe('a builder warns exactly if a guarantee is broken and not overridden', 
     );
   });
 
-  it('.restartOnChange() gives the pods the checksum', () => {
-    assert(
+  it('.restartOnChange() gives the pods the checksum', async () => {
+    await fc.assert(
       keptOrWarned({
         start: web,
         from: (object) => Deployment.from(object),
@@ -140,8 +140,8 @@ describe('a builder warns exactly if a guarantee is broken and not overridden', 
     );
   });
 
-  it('.data() sets the value that the API server stores', () => {
-    assert(
+  it('.data() sets the value that the API server stores', async () => {
+    await fc.assert(
       keptOrWarned({
         start: Secret.from({ metadata: { name: 'db' }, stringData: { password: 'placeholder' } }),
         from: (object) => Secret.from(object),
@@ -154,14 +154,14 @@ describe('a builder warns exactly if a guarantee is broken and not overridden', 
     );
   });
 
-  it('.topologySpread() counts the pods', () => {
+  it('.topologySpread() counts the pods', async () => {
     const constraint = {
       topologyKey: 'zone',
       maxSkew: 1,
       whenUnsatisfiable: 'DoNotSchedule',
       labelSelector: { matchLabels: { a: 'b' } },
     };
-    assert(
+    await fc.assert(
       keptOrWarned({
         start: web,
         from: (object) => Deployment.from(object),

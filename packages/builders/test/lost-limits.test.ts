@@ -1,5 +1,5 @@
 /** Invariant `no-silent-all`, for the builders. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   ClusterRole,
@@ -111,8 +111,8 @@ const forms: ((labels: Record<string, string>) => SelectorLike)[] = [
 const labelSets = fc.dictionary(fc.constantFrom('role', 'tenant'), fc.constantFrom<string>('some-value', '', missing));
 
 describe('a selector', () => {
-  it.each(labelCalls)('of %s is reported exactly if one of its labels is undefined', (call, build) => {
-    fc.assert(
+  it.each(labelCalls)('of %s is reported exactly if one of its labels is undefined', async (call, build) => {
+    await fc.assert(
       fc.property(labelSets, fc.constantFrom(...forms), (labels, form) => {
         const values = Object.values(labels);
         const builder = build(form(labels));
@@ -159,7 +159,7 @@ describe('a selector', () => {
 });
 
 describe('a sequence of calls', () => {
-  it('of .resourceNames() is reported exactly if the finished rule has no name', () => {
+  it('of .resourceNames() is reported exactly if the finished rule has no name', async () => {
     const lists = fc.array(fc.constantFrom(undefined, [], [missing], ['db']), { minLength: 1, maxLength: 3 });
     const edits = fc.subarray<(draft: { rules?: V1PolicyRule[] }) => unknown>([
       (draft) => draft.rules?.forEach((rule) => rule.verbs.push('patch')),
@@ -169,7 +169,7 @@ describe('a sequence of calls', () => {
           resourceNames: ['db'],
         }),
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(lists, edits, fc.constantFrom(role, new ClusterRole('a')), (calls, changes, parent) => {
         const rule = calls.reduce((one, names) => one.resourceNames(names), secrets);
         const typed = parent.rule(rule).rule(new PolicyRule().coreApi().resources(['pods']).readOnly());
@@ -183,10 +183,10 @@ describe('a sequence of calls', () => {
   it.each([
     ['from', ingress, 'allowIngress'],
     ['to', egress, 'allowEgress'],
-  ])('of .%s…() is reported exactly if the finished rule has no peer', (direction, start, allow) => {
+  ])('of .%s…() is reported exactly if the finished rule has no peer', async (direction, start, allow) => {
     const peers = Object.entries({ '': { pods: {} }, PodSelector: {}, NamespaceSelector: {}, IpBlock: '10.0.0.0/8' });
     const call = fc.constantFrom(...peers, ...peers.map(([name]) => [name, undefined] as const));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(call, { minLength: 1, maxLength: 3 }), (calls) => {
         const rule = calls.reduce((one, [name, peer]) => Object(one)[direction + name](peer), start);
         const isLost = calls.every(([, peer]) => peer === undefined);
@@ -269,7 +269,7 @@ it.each([
   expect(judge(role.rule(rule))).toEqual(expected);
 });
 
-it('warns after strict() exactly if the calls of .host() have left a rule without a host', () => {
+it('warns after strict() exactly if the calls of .host() have left a rule without a host', async () => {
   const calls = fc.array(fc.constantFrom(undefined, '', 'example.com'), { minLength: 1, maxLength: 3 });
   const property = fc.property(calls, (hosts) => {
     const rule = hosts.reduce((one, host) => one.host(host), new IngressRule().path('/', 'web', 80));
@@ -279,7 +279,7 @@ it('warns after strict() exactly if the calls of .host() have left a rule withou
     expect(warnings).toEqual([]);
     expect(judge(web)).toEqual(warnedIf(!rule.unchecked().host, '.host()'));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 describe.each<readonly [string, (labels: Record<string, string>) => { toJSON(): object }]>([

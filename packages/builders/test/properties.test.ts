@@ -1,7 +1,7 @@
 /** Properties that hold for any input. fast-check prints the failing case and its seed. */
 import { type JsonPatchOperation, Container, Deployment, quantity, Secret, Selector, toYaml } from '@k8sop/builders';
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { codesOf } from './problem-codes.ts';
@@ -57,8 +57,8 @@ function podsMatch({ spec }: V1Deployment): string[] {
 }
 
 describe('builders', () => {
-  it('never change their receiver', () => {
-    fc.assert(
+  it('never change their receiver', async () => {
+    await fc.assert(
       fc.property(fc.array(step), step, (before, next) => {
         const deployment = before.reduce((d, apply) => apply(d), new Deployment('web').container(app));
         const text = JSON.stringify(deployment.unchecked());
@@ -68,8 +68,8 @@ describe('builders', () => {
     );
   });
 
-  it('give pods that satisfy the selector, or report SELECTOR_CONFLICT', () => {
-    fc.assert(
+  it('give pods that satisfy the selector, or report SELECTOR_CONFLICT', async () => {
+    await fc.assert(
       fc.property(fc.array(step), (steps) => {
         const deployment = steps.reduce((d, apply) => apply(d), new Deployment('web').container(app));
         expect(codesOf(deployment)).toEqual(podsMatch(deployment.unchecked()));
@@ -77,8 +77,8 @@ describe('builders', () => {
     );
   });
 
-  it('commute where calls are about different things', () => {
-    fc.assert(
+  it('commute where calls are about different things', async () => {
+    await fc.assert(
       fc.property(labels, labels, fc.nat(9), (map, podMap, count) => {
         const base = new Deployment('web').container(app);
         const one = base.labels(map).podLabels(podMap).replicas(count).unchecked();
@@ -88,9 +88,9 @@ describe('builders', () => {
     );
   });
 
-  it('keep a patched value whatever is called later', () => {
+  it('keep a patched value whatever is called later', async () => {
     const patch: JsonPatchOperation[] = [{ op: 'add', path: '/spec/replicas', value: 77 }];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), (steps) => {
         const deployment = steps.reduce((d, apply) => apply(d), new Deployment('web').container(app).patch(patch));
         expect(deployment.unchecked().spec?.replicas).toBe(77);
@@ -98,8 +98,8 @@ describe('builders', () => {
     );
   });
 
-  it('round-trip any object through from()', () => {
-    fc.assert(
+  it('round-trip any object through from()', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (rest) => {
         const object = JSON.parse(
           JSON.stringify({ ...rest, apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'x' } }),
@@ -130,16 +130,16 @@ describe('merge', () => {
   const base = new Deployment('web').container(app);
   const text = (deployment: Deployment<never>): string => JSON.stringify(deployment.unchecked());
 
-  it('is idempotent', () => {
-    fc.assert(
+  it('is idempotent', async () => {
+    await fc.assert(
       fc.property(patch, (p) => {
         expect(text(base.merge(p).merge(p))).toBe(text(base.merge(p)));
       }),
     );
   });
 
-  it('merges a chain of patches as it merges each into the previous result', () => {
-    fc.assert(
+  it('merges a chain of patches as it merges each into the previous result', async () => {
+    await fc.assert(
       fc.property(patch, patch, (p, q) => {
         const stepwise = Deployment.from(base.merge(p).unchecked()).merge(q);
         expect(text(base.merge(p).merge(q))).toBe(text(stepwise));
@@ -156,8 +156,8 @@ describe('values', () => {
     )
     .map(([number, suffix]) => `${number}${suffix}`);
 
-  it('quantities keep their value through format and add up in any order', () => {
-    fc.assert(
+  it('quantities keep their value through format and add up in any order', async () => {
+    await fc.assert(
       fc.property(amount, amount, (a, b) => {
         expect(quantity.compare(quantity.format(a), a)).toBe(0);
         expect(quantity.compare(quantity.format(a, 'binary'), a)).toBe(0);
@@ -167,8 +167,8 @@ describe('values', () => {
     );
   });
 
-  it('secrets hold any bytes as base64', () => {
-    fc.assert(
+  it('secrets hold any bytes as base64', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20_000 }), (bytes) => {
         const { data } = new Secret('s').data('key', bytes).toJSON();
         expect(data).toEqual({ key: Buffer.from(bytes).toString('base64') });
@@ -203,8 +203,8 @@ describe('YAML', () => {
   it.each([
     { version: '1.1', schema: 'yaml-1.1' },
     { version: '1.2', schema: 'core' },
-  ] as const)('of any JSON parses back equal under YAML $version', (parser) => {
-    fc.assert(
+  ] as const)('of any JSON parses back equal under YAML $version', async (parser) => {
+    await fc.assert(
       fc.property(json, (value) => {
         expect(parse(toYaml(value), parser)).toEqual(value);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { portOf, type SrvRecord } from './srv-records.ts';
 
@@ -21,7 +21,7 @@ describe('the port of a pod', () => {
     expect(portOf('b.svc', records)).toBe(port);
   });
 
-  it('does not depend on the order of the records', () => {
+  it('does not depend on the order of the records', async () => {
     const records = fc.array(
       fc.record({
         target: fc.constantFrom('a.svc', 'b.svc'),
@@ -30,7 +30,7 @@ describe('the port of a pod', () => {
         weight: fc.integer({ min: 0, max: 2 }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(records, (list) => {
         expect(portOf('a.svc', list.toReversed())).toBe(portOf('a.svc', list));
       }),

@@ -79,7 +79,7 @@ function diagnosisOf({ omitted, ...cause }: { readonly omitted?: unknown }): obj
 }
 
 /** For values that `JSON.stringify` rejects, such as circular references. */
-const stringifySafely = configure({ maximumDepth: 5, maximumBreadth: 100 });
+const stringifySafely = configure({ circularValue: '[Circular]', maximumDepth: 5, maximumBreadth: 100 });
 
 /** Undefined for a function, and for undefined. */
 function jsonOf(value: unknown): string | undefined {

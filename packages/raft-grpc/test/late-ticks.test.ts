@@ -16,8 +16,7 @@ const stallCount = 5;
 const beatsPerStall = 10;
 
 type WorkerMessage =
-  | { readonly type: 'ports'; readonly ports: readonly (readonly [number, number])[] }
-  | { readonly type: 'leads' };
+  { readonly type: 'ports'; readonly ports: readonly (readonly [number, number])[] } | { readonly type: 'leads' };
 
 it(`campaigns in none of ${stallCount} stalls of ${stallMs} ms, and reads what the leader sent before it ticks`, async () => {
   const beatsSent = new Int32Array(new SharedArrayBuffer(4));

@@ -21,8 +21,7 @@ export interface RecoveredLog {
 
 /** On failure, `problem` names the rule that the directory breaks. */
 export type Recovery =
-  | { readonly ok: true; readonly log: RecoveredLog }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly log: RecoveredLog } | { readonly ok: false; readonly problem: string };
 
 export async function recoverLog(
   records: AsyncIterable<StoredRecord>,

@@ -1,6 +1,6 @@
 /** Properties of the consistency layer over random interleavings of writes, responses and events. */
 import { setImmediate as settle } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ConsistentWriter } from '../src/write/consistent-writer.ts';
 import type { Change, Informer } from '../src/cache/informer.ts';
@@ -299,7 +299,7 @@ const twoDeletesBeforeAnyEvent: Step[] = [
 describe('consistency layer (random interleavings)', () => {
   it('reads are never older than own writes, and deleted objects never reappear', async () => {
     await fc.assert(
-      fc.asyncProperty(steps(everything), async (plan) => {
+      fc.property(steps(everything), async (plan) => {
         const run = await execute(plan);
         expect(run.violations).toEqual([]);
       }),
@@ -315,7 +315,7 @@ describe('consistency layer (random interleavings)', () => {
     },
   ])('every foreign write reaches the controller: $mix', async ({ weights }) => {
     await fc.assert(
-      fc.asyncProperty(steps(weights), async (plan) => {
+      fc.property(steps(weights), async (plan) => {
         const run = await execute(plan);
         expect(missedForeignWrites(run)).toEqual([]);
       }),
@@ -325,7 +325,7 @@ describe('consistency layer (random interleavings)', () => {
 
   it('a deletion is never dropped', async () => {
     await fc.assert(
-      fc.asyncProperty(steps(everything), async (plan) => {
+      fc.property(steps(everything), async (plan) => {
         const run = await execute(plan);
         expect(missedDeletions(run)).toEqual([]);
       }),
@@ -336,7 +336,7 @@ describe('consistency layer (random interleavings)', () => {
   it('own writes alone cause no reconcile', async () => {
     const own = steps({ apply: 5, commit: 8, answer: 6, deliver: 8, bookmark: 1 });
     await fc.assert(
-      fc.asyncProperty(own, async (plan) => {
+      fc.property(own, async (plan) => {
         const run = await execute(plan);
         expect(run.dispatched).toEqual([]);
       }),
@@ -346,7 +346,7 @@ describe('consistency layer (random interleavings)', () => {
 
   it('the cache converges to the cluster, even after a restore from a backup', async () => {
     await fc.assert(
-      fc.asyncProperty(steps({ ...everything, restore: 1 }), async (plan) => {
+      fc.property(steps({ ...everything, restore: 1 }), async (plan) => {
         const run = await execute(plan);
         const cached = objectNames.map(
           (name) => run.informer.get({ namespace: thingNamespace, name })?.metadata.resourceVersion,

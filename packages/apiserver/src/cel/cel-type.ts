@@ -26,17 +26,7 @@ export interface ObjectType {
 
 /** `error` is the type of an expression that already has a problem; it fits everywhere. */
 export type SimpleKind =
-  | 'dyn'
-  | 'error'
-  | 'null'
-  | 'bool'
-  | 'int'
-  | 'uint'
-  | 'double'
-  | 'string'
-  | 'bytes'
-  | 'duration'
-  | 'timestamp';
+  'dyn' | 'error' | 'null' | 'bool' | 'int' | 'uint' | 'double' | 'string' | 'bytes' | 'duration' | 'timestamp';
 
 export const dynType: CelType = { kind: 'dyn' };
 export const errorType: CelType = { kind: 'error' };

@@ -48,14 +48,7 @@ export interface MapLiteral extends Node {
 }
 
 export type FoldMacro =
-  | 'all'
-  | 'exists'
-  | 'existsOne'
-  | 'map'
-  | 'filter'
-  | 'transformList'
-  | 'transformMap'
-  | 'transformMapEntry';
+  'all' | 'exists' | 'existsOne' | 'map' | 'filter' | 'transformList' | 'transformMap' | 'transformMapEntry';
 
 /** A loop over a list or map. `variables` are the item (or key), or index and item (key and value). */
 export interface Fold extends Node {
@@ -91,15 +84,7 @@ export interface OptionalMap extends Node {
 }
 
 export type Expression =
-  | Literal
-  | Identifier
-  | Select
-  | Call
-  | ListLiteral
-  | MapLiteral
-  | StructLiteral
-  | Fold
-  | OptionalMap;
+  Literal | Identifier | Select | Call | ListLiteral | MapLiteral | StructLiteral | Fold | OptionalMap;
 
 /** The names of `a.b.c`, none for anything else. */
 export function selectedNames(node: Expression): string[] {

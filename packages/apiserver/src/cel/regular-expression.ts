@@ -10,8 +10,7 @@ let engine: typeof RE2JS | undefined;
 
 /** The compiled expression, or RE2's error. */
 export type CompiledExpression =
-  | { readonly ok: true; readonly expression: RE2JS }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly expression: RE2JS } | { readonly ok: false; readonly problem: string };
 
 /** Repetitions are expanded in the compiled program: a short pattern can be a large one. */
 const maxWeight = 20_000;

@@ -51,8 +51,7 @@ export function applyJsonPatch(target: JsonValue, operations: readonly JsonPatch
 }
 
 type Step =
-  | { readonly ok: true; readonly value: JsonValue | undefined }
-  | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly value: JsonValue | undefined } | { readonly ok: false; readonly message: string };
 
 function fail(message: string): Step {
   return { ok: false, message };

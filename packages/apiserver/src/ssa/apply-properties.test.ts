@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
@@ -104,8 +104,8 @@ function valued(value: JsonValue | undefined): JsonValue {
 }
 
 describe('properties of apply (after any history of applies and updates)', () => {
-  it('applying the same configuration again is a no-op, except that null values become empty', () => {
-    fc.assert(
+  it('applying the same configuration again is a no-op, except that null values become empty', async () => {
+    await fc.assert(
       fc.property(scenario, config, (history, fields) => {
         const steps = [...history, apply('a', fields, { force: true })];
         const again = apply('a', fields, { now: '2027-01-01T00:00:00Z' });
@@ -119,8 +119,8 @@ describe('properties of apply (after any history of applies and updates)', () =>
     );
   });
 
-  it('managedFields entries only list fields that exist', () => {
-    fc.assert(
+  it('managedFields entries only list fields that exist', async () => {
+    await fc.assert(
       fc.property(scenario, (history) => {
         const { object } = play(widgetKind, history);
         const existing = everyPath(object as JsonValue, widget);
@@ -132,8 +132,8 @@ describe('properties of apply (after any history of applies and updates)', () =>
     );
   });
 
-  it('a forced apply puts every applied value into the object', () => {
-    fc.assert(
+  it('a forced apply puts every applied value into the object', async () => {
+    await fc.assert(
       fc.property(scenario, config, (history, fields) => {
         const { object } = play(widgetKind, [...history, apply('d', fields, { force: true })]);
         const again = play(widgetKind, [...history, apply('d', fields, { force: true }), apply('e', fields)]);
@@ -144,8 +144,8 @@ describe('properties of apply (after any history of applies and updates)', () =>
     );
   });
 
-  it('applies that agree commute, except for the order of list items', () => {
-    fc.assert(
+  it('applies that agree commute, except for the order of list items', async () => {
+    await fc.assert(
       fc.property(config, choices, choices, (whole, first, second) => {
         const left = partOf(whole, first);
         const right = partOf(whole, second);
@@ -159,8 +159,8 @@ describe('properties of apply (after any history of applies and updates)', () =>
     );
   });
 
-  it('applying an empty configuration removes the fields of that manager, unless others own them', () => {
-    fc.assert(
+  it('applying an empty configuration removes the fields of that manager, unless others own them', async () => {
+    await fc.assert(
       fc.property(config, config, (left, right) => {
         const alone = play(widgetKind, [apply('b', right)]);
         const left2 = play(widgetKind, [

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JsonValue } from '../schema/schema-node.ts';
 import {
@@ -165,8 +165,8 @@ const anySet = fc
   .map((paths) => fieldSetOf(...paths));
 
 describe('properties of field sets', () => {
-  it('decoding undoes encoding', () => {
-    fc.assert(
+  it('decoding undoes encoding', async () => {
+    await fc.assert(
       fc.property(anySet, (fields) => {
         const json = JSON.parse(JSON.stringify(encodeFieldsV1(fields))) as JsonValue;
         expect(describeSet(decodeFieldsV1(json) as FieldSet)).toEqual(describeSet(fields));
@@ -174,8 +174,8 @@ describe('properties of field sets', () => {
     );
   });
 
-  it('the parts of a set add up to it, in any order', () => {
-    fc.assert(
+  it('the parts of a set add up to it, in any order', async () => {
+    await fc.assert(
       fc.property(anySet, anySet, (a, b) => {
         expect(equalSets(unionSets(a, b), unionSets(b, a))).toBe(true);
         expect(isEmptySet(subtractSets(a, a))).toBe(true);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { KubeObject } from './kube-object.ts';
 import { ObjectStore } from './object-store.ts';
@@ -31,8 +31,8 @@ function keysOf(scan: (visit: (entry: StoreEntry) => boolean) => void): string[]
 }
 
 describe('collection', () => {
-  it('publishes each commit once, in revision order, and stamps objects with it', () => {
-    fc.assert(
+  it('publishes each commit once, in revision order, and stamps objects with it', async () => {
+    await fc.assert(
       fc.property(writes, (steps) => {
         const store = openStore();
         const revisions: number[] = [];
@@ -46,8 +46,8 @@ describe('collection', () => {
     );
   });
 
-  it('returns the exact state at every revision in the history', () => {
-    fc.assert(
+  it('returns the exact state at every revision in the history', async () => {
+    await fc.assert(
       fc.property(writes, (steps) => {
         const store = openStore();
         const collection = store.collection('configmaps');
@@ -84,8 +84,8 @@ describe('collection', () => {
     expect(keys).toEqual(['a/x']);
   });
 
-  it('the cached count of a namespace matches a full scan, also after a restore', () => {
-    fc.assert(
+  it('the cached count of a namespace matches a full scan, also after a restore', async () => {
+    await fc.assert(
       fc.property(writes, writes, (before, after) => {
         const store = openStore();
         const collection = store.collection('configmaps');

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sameJson } from './same-json.ts';
 
@@ -24,9 +24,9 @@ describe('sameJson', () => {
     expect(sameJson(a, b)).toBe(same);
   });
 
-  it('agrees with the standard library, and treats copies as equal', () => {
+  it('agrees with the standard library, and treats copies as equal', async () => {
     const json = fc.jsonValue({ maxDepth: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(json, json, (a, b) => {
         const left = JSON.parse(JSON.stringify(a)) as never;
         const right = JSON.parse(JSON.stringify(b)) as never;

@@ -8,22 +8,7 @@ import { compareQuantities, formatQuantity, parseQuantity, type QuantityValue } 
 
 /** Suffixes of quantities; exponents (`2e3`) are literals of `${number}`. */
 export type QuantitySuffix =
-  | ''
-  | 'n'
-  | 'u'
-  | 'm'
-  | 'k'
-  | 'M'
-  | 'G'
-  | 'T'
-  | 'P'
-  | 'E'
-  | 'Ki'
-  | 'Mi'
-  | 'Gi'
-  | 'Ti'
-  | 'Pi'
-  | 'Ei';
+  '' | 'n' | 'u' | 'm' | 'k' | 'M' | 'G' | 'T' | 'P' | 'E' | 'Ki' | 'Mi' | 'Gi' | 'Ti' | 'Pi' | 'Ei';
 
 /** `Q` itself when it can be a quantity, otherwise a type that shows an error message. Plain `string` is checked at run time. */
 export type Quantity<Q extends string | number> = Q extends number

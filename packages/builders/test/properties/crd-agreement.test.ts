@@ -2,7 +2,7 @@
  * Random TypeBox schemas: each yields problems with paths, or a CRD that the structural checks accept and that admits
  * exactly the values that TypeBox admits, once pruned and defaulted.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TSchema } from 'typebox';
 import { Check } from 'typebox/value';
 import { describe, expect, it } from 'vitest';
@@ -38,9 +38,9 @@ function isTraceable({ path, message }: Problem): boolean {
 }
 
 describe('random schemas', () => {
-  it('are rejected with a path and a reason, or accepted by the structural checks', () => {
+  it('are rejected with a path and a reason, or accepted by the structural checks', async () => {
     let acceptedCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anySchema, (spec) => {
         const { rejected, accepted, found } = outcome(spec);
         acceptedCount += Number(accepted);
@@ -54,14 +54,14 @@ describe('random schemas', () => {
     expect(acceptedCount).toBeLessThan(380);
   });
 
-  it('admit the values that TypeBox admits, once pruned and defaulted', () => {
+  it('admit the values that TypeBox admits, once pruned and defaulted', async () => {
     let validCount = 0;
     let valueCount = 0;
     const cases = legalSchema.chain((spec) => {
       const schema = specOf(define(spec));
       return fc.tuple(fc.constant({ spec, schema }), fc.array(likelyValue(schema), { minLength: 1, maxLength: 8 }));
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([{ spec, schema }, values]) => {
         for (const value of values) {
           const stored = defaultValue(pruneValue(value, schema), schema);

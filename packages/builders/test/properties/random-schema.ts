@@ -1,5 +1,5 @@
 /** Random TypeBox schemas, random values, and values that are likely to fit a structural schema. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type TSchema, Type } from 'typebox';
 import type { StructuralSchema } from '../../src/crd/schema/structural-schema.ts';
 

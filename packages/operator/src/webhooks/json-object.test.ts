@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'safe-stable-stringify';
 import { expect, it } from 'vitest';
 import { copyOf } from './json-object.ts';
 
-it('copyOf gives the same JSON as a round trip through JSON, whatever a conversion returns', () => {
+it('copyOf gives the same JSON as a round trip through JSON, whatever a conversion returns', async () => {
   const key = fc.constantFrom('a', 'b', '__proto__', 'constructor', 'toJSON');
   const value = fc.anything({
     key,
@@ -14,8 +14,9 @@ it('copyOf gives the same JSON as a round trip through JSON, whatever a conversi
     withSparseArray: true,
     withTypedArray: true,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(key, value), (object) => {
+      fc.pre(!/Big(Uint|Int)64Array/.test(fc.stringify(object))); // JSON has no such numbers
       expect(stringify(copyOf(object))).toBe(stringify(JSON.parse(JSON.stringify(object))));
     }),
   );

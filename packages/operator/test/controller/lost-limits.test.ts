@@ -24,7 +24,7 @@ import {
   strict,
   Type,
 } from '@k8sop/operator';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { captureWarnings } from '../../../builders/test/process-warnings.ts';
 import { CapturedLog } from '../running-operator.ts';
@@ -60,7 +60,7 @@ describe('the scope of an operator', () => {
 
   it('is reported exactly if its calls have left it cluster-wide', async () => {
     const lists = fc.array(fc.subarray(['a', 'b']), { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(lists, async (calls) => {
+    const property = fc.property(lists, async (calls) => {
       const warnings = captureWarnings();
       const { objects } = await calls.reduce((one, names) => one.namespaces(...names), sites()).manifests();
       expect(warnings).toHaveLength(objects.filter(({ kind }) => kind === 'ClusterRole').length);
@@ -105,7 +105,7 @@ describe('a second selector', () => {
 
   it.each(methods)('of .%s() gets a warning exactly if it drops a label, also after strict()', async (method) => {
     const calls = fc.array(fc.subarray(['a', 'b', 'c'], { minLength: 1 }), { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(calls, async (keysByCall) => {
+    const property = fc.property(calls, async (keysByCall) => {
       const warnings = captureWarnings();
       strict();
       const selectors = keysByCall.map((keys, index) => keys.map((key) => `${key} in (x,${index})`).join());

@@ -50,15 +50,7 @@ interface Reads {
   list<T extends KubeObject>(kind: ResourceKind<T>, options?: ListOptions): Promise<readonly Stored<T>[]>;
 }
 type Data =
-  | 'resource'
-  | 'name'
-  | 'namespace'
-  | 'labels'
-  | 'annotations'
-  | 'signal'
-  | 'attempt'
-  | 'triggers'
-  | 'reconcileId';
+  'resource' | 'name' | 'namespace' | 'labels' | 'annotations' | 'signal' | 'attempt' | 'triggers' | 'reconcileId';
 type Ports = 'log' | 'leadership' | 'replicated' | 'client' | 'now' | 'ownerReference' | 'done' | 'requeueAt';
 type Writes = 'apply' | 'delete' | 'prune' | 'setStatus' | 'setCondition' | 'event' | 'warning';
 

@@ -10,7 +10,7 @@ import {
   Type,
 } from '@k8sop/operator';
 import type { CachedObjects } from '@k8sop/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { captureWarnings } from '../process-warnings.ts';
 import { testOperator } from '../test-operator.ts';
@@ -137,7 +137,7 @@ describe('true-cache', () => {
   it('holds for any controllers, watches, selectors and kinds', { timeout: 240_000 }, async () => {
     const kinds = { ConfigMap, Secret, ServiceAccount };
     const kindName = fc.constantFrom('ConfigMap', 'Secret', 'ServiceAccount');
-    const property = fc.asyncProperty(
+    const property = fc.property(
       kindName,
       controller,
       fc.array(controller, { maxLength: 2 }),

@@ -7,8 +7,7 @@ import { isOpenedId, type Session } from './command-envelope.ts';
 
 /** What to do with a command: apply it, return its cached result, or reject it because the result is gone. */
 export type SessionVerdict =
-  | { readonly type: 'fresh' | 'repeated'; readonly last: LastResult }
-  | { readonly type: 'expired' };
+  { readonly type: 'fresh' | 'repeated'; readonly last: LastResult } | { readonly type: 'expired' };
 
 /** A block keeps it until its results are known, because a later command of that block may replace it in the table. */
 export interface LastResult {

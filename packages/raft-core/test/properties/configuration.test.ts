@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   configurationOf,
@@ -92,8 +92,8 @@ function leave(configuration: Configuration): Configuration {
 }
 
 describe('configuration changes against a naive model', () => {
-  it('agrees on the outcome, keeps quorums intersecting, and survives its encoding', { timeout: 240_000 }, () => {
-    fc.assert(
+  it('agrees on the outcome, keeps quorums intersecting, and survives its encoding', { timeout: 240_000 }, async () => {
+    await fc.assert(
       fc.property(start, steps, transition, (base, changes, how) => {
         const expected = naive(base, changes);
         const { configuration } = changeConfiguration(base, { transition: how, steps: changes });
@@ -108,8 +108,8 @@ describe('configuration changes against a naive model', () => {
     );
   });
 
-  it('never decodes garbage into an invalid configuration', () => {
-    fc.assert(
+  it('never decodes garbage into an invalid configuration', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         const configuration = decodeConfiguration(Uint8Array.of(1, ...bytes));
         expect(problemOf(configuration)).toBeUndefined();

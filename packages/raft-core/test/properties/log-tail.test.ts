@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LogTail } from '../../src/core/log/log-tail.ts';
 
@@ -59,8 +59,8 @@ function differenceOf(tail: LogTail, model: NaiveLog): number | undefined {
 }
 
 describe('log tail', () => {
-  it('holds what a naive log holds, over any appends, truncations and trims', () => {
-    fc.assert(
+  it('holds what a naive log holds, over any appends, truncations and trims', async () => {
+    await fc.assert(
       fc.property(fc.array(operation, { minLength: 1, maxLength: 12 }), (operations) => {
         const tail = new LogTail(0, 0);
         const model: NaiveLog = { entries: new Map(), first: 1, last: 0 };

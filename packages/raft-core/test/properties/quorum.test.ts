@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { jointTally, jointValue, majorityTally, majorityValue } from '../../src/core/quorum/majority.ts';
 
@@ -41,8 +41,8 @@ const values = fc.array(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.integer({ mi
 const votes = fc.array(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.boolean()));
 
 describe('quorums against naive sets (half a joint quorum)', () => {
-  it('majority and joint values: commit, lease round, read round', { timeout: 240_000 }, () => {
-    fc.assert(
+  it('majority and joint values: commit, lease round, read round', { timeout: 240_000 }, async () => {
+    await fc.assert(
       fc.property(ids, ids, values, (incoming, outgoing, pairs) => {
         const known = new Map(pairs);
         const valueOf = valuesOf(known);
@@ -54,8 +54,8 @@ describe('quorums against naive sets (half a joint quorum)', () => {
     );
   });
 
-  it('majority and joint votes: election and check-quorum', { timeout: 240_000 }, () => {
-    fc.assert(
+  it('majority and joint votes: election and check-quorum', { timeout: 240_000 }, async () => {
+    await fc.assert(
       fc.property(ids, ids, votes, (incoming, outgoing, pairs) => {
         const known = new Map(pairs);
         const halves = [naiveTally(incoming, known), naiveTally(outgoing, known)];

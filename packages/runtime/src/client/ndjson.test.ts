@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { NdjsonDecoder } from './ndjson.ts';
 
@@ -16,9 +16,9 @@ function decodeInChunks(bytes: Buffer, sizes: readonly number[]): unknown[] {
 }
 
 describe('NdjsonDecoder', () => {
-  it('decodes the same values for any chunk boundaries', () => {
+  it('decodes the same values for any chunk boundaries', async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.jsonValue()), sizes, (values, cuts) => {
         const bytes = Buffer.from(values.map((value) => `${JSON.stringify(value)}\n`).join(''));
         const plain = values.map((value) => JSON.parse(JSON.stringify(value)) as unknown);

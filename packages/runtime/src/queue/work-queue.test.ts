@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ManualClock } from '../testing/manual-clock.ts';
 import type { PacingOptions } from './pacing.ts';
@@ -63,9 +63,9 @@ describe('another client that reverts what a reconcile restores', () => {
     expect(keysOf(drain(queue))).toEqual(['a']);
   });
 
-  it('delays the event of any other object by at most 2 s, whichever children are in a loop', () => {
+  it('delays the event of any other object by at most 2 s, whichever children are in a loop', async () => {
     const rounds = fc.array(fc.tuple(fc.subarray(['x', 'y', 'z'], { minLength: 1 }), fc.nat(12_000)), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(rounds, fc.constantFrom(['primary', 'x'], ['x', 'primary']), (history, [during, later]) => {
         const { clock, queue } = queueOf();
         queue.add('a', { trigger: event });
@@ -541,8 +541,8 @@ describe('under random interleavings', () => {
   );
 
   // Invariant `one-reconcile-per-key`.
-  it('never reconciles one key concurrently, never loses an added key', () => {
-    fc.assert(
+  it('never reconciles one key concurrently, never loses an added key', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const model = new Model();
         for (const one of steps) model.apply(one);

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { redactError } from './redact-error.ts';
 import { redactFields } from './redact-fields.ts';
@@ -71,7 +71,7 @@ describe('a redacted error', () => {
     expect(redactError(errors[0])).toMatchObject({ omitted: 'config' });
   });
 
-  it('has no credential however it is wrapped (invariant `redacted-error`)', () => {
+  it('has no credential however it is wrapped (invariant `redacted-error`)', async () => {
     const source = fc.constantFrom(
       failure({ config }),
       failure({ accessToken: 'hunter2' }),
@@ -87,7 +87,7 @@ describe('a redacted error', () => {
       (inner) => failure({ details: { attempts: [inner] } }),
       (inner) => redactError(inner),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(source, fc.array(wrapper), (first, wrappers) => {
         const error = wrappers.reduce((inner, wrap) => wrap(inner), first);
         const before = printed(error);

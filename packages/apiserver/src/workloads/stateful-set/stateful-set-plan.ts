@@ -6,8 +6,7 @@ import { hasEnded, isAvailable, isReady } from '../pod-state.ts';
 import { ordinalOf, revisionLabel } from './stateful-pod.ts';
 
 export type StatefulStep =
-  | { readonly type: 'create'; readonly ordinal: number }
-  | { readonly type: 'delete'; readonly pod: V1Pod };
+  { readonly type: 'create'; readonly ordinal: number } | { readonly type: 'delete'; readonly pod: V1Pod };
 
 /** One step, unless the set works on all pods in parallel. @param update The name of the newest revision. */
 export function planStatefulSet(

@@ -25,10 +25,7 @@ export interface ValidationRule {
 
 /** Causes that the API server accepts in a validation rule. */
 export type ValidationReason =
-  | 'FieldValueInvalid'
-  | 'FieldValueForbidden'
-  | 'FieldValueRequired'
-  | 'FieldValueDuplicate';
+  'FieldValueInvalid' | 'FieldValueForbidden' | 'FieldValueRequired' | 'FieldValueDuplicate';
 
 /** Constraints on a value that do not declare its type: legal inside `allOf`, `anyOf`, `oneOf` and `not`. */
 export interface ValueValidation {

@@ -16,9 +16,7 @@ import { reportPrefix } from './reconcile-log.ts';
 import { traceOperator } from './reconcile-trace.ts';
 
 export type Message =
-  | { readonly loaded: string }
-  | { readonly manifests: readonly KubeObject[] }
-  | { readonly failed: string };
+  { readonly loaded: string } | { readonly manifests: readonly KubeObject[] } | { readonly failed: string };
 
 interface DevOperator extends RunnableOperator {
   probes(options: { readonly host: string }): DevOperator;

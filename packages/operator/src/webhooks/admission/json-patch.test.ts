@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { applyJsonPatch } from '../../../../builders/src/edit/json-patch.ts';
 import { jsonPatch } from './json-patch.ts';
@@ -14,8 +14,8 @@ const { value } = fc.letrec((tie) => ({
 }));
 const list = fc.array(value, { maxLength: 6 }).map((items) => JSON.parse(JSON.stringify(items)) as unknown[]);
 
-it('turns any value into any other', () => {
-  fc.assert(
+it('turns any value into any other', async () => {
+  await fc.assert(
     fc.property(list, list, (before, after) => {
       expect(applyJsonPatch(structuredClone(before), jsonPatch(before, after))).toEqual(after);
     }),
@@ -23,9 +23,9 @@ it('turns any value into any other', () => {
   );
 });
 
-it('sends no value for items that are only removed or reordered', () => {
+it('sends no value for items that are only removed or reordered', async () => {
   const shuffled = list.chain((before) => fc.tuple(fc.constant(before), fc.shuffledSubarray(before)));
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, ([before, after]) => {
       expect(jsonPatch(before, after).filter((step) => 'value' in step)).toEqual([]);
     }),

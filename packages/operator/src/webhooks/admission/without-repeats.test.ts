@@ -1,7 +1,7 @@
 import { customResource } from '@k8sop/builders/crd';
 import { Ingress, NetworkPolicy, Pod, RoleBinding, Service, StatefulSet } from '@k8sop/builders/kinds';
 import type { AnyKind } from '@k8sop/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
 import { shapeOfKind } from './shape.ts';
@@ -96,9 +96,9 @@ it('adds an equal variable only where it changes a value', () => {
   expect(inPod(withEnv(ip, other), withEnv(ip, other, ip))).toEqual({ spec: withEnv(ip, other, ip) });
 });
 
-it('never shortens a list of a custom resource whose items a mutator only edits', () => {
+it('never shortens a list of a custom resource whose items a mutator only edits', async () => {
   const item = fc.record({ name: fc.constantFrom('a', 'b'), host: fc.constantFrom('a', 'b') }, { requiredKeys: [] });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(item, item), { maxLength: 4 }),
       fc.constantFrom<AnyKind>(Site, Foreign),

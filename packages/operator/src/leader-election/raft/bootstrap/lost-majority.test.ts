@@ -1,5 +1,5 @@
 import type { Member } from '@k8sop/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MembershipRecord } from './membership-config-map.ts';
 import { lostMajority, type LossVerdict, type SelfDescription } from './lost-majority.ts';
@@ -196,11 +196,11 @@ describe('a lost majority', () => {
     );
   });
 
-  it('is declared exactly when no quorum could ever elect again', () => {
+  it('is declared exactly when no quorum could ever elect again', async () => {
     const ids = [1, 2, 3, 4, 5];
     const state = fc.constantFrom<State>('member', 'fresh', 'silent');
     const subset = fc.subarray(ids, { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(state, state, state, state, state), subset, fc.option(subset), (states, voters, pending) => {
         const responses = ids.flatMap((id) => responsesOf[states[id - 1] as State](id));
         const { type } = verdictOn(recordOf(voters, pending), responses, 1e9);

@@ -1,5 +1,5 @@
 import { stateMachineSuite } from '@k8sop/raft-core/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeCommand, encodeCommand, type KvCommand, kvResult } from '../protocol/kv-command.ts';
 import { KvStateMachine } from './kv-state-machine.ts';
@@ -35,8 +35,8 @@ stateMachineSuite(
 );
 
 describe('commands of the replicated map', () => {
-  it('read back as they were written', () => {
-    fc.assert(
+  it('read back as they were written', async () => {
+    await fc.assert(
       fc.property(command, (written) => {
         expect(decodeCommand(encodeCommand(written))).toEqual(written);
       }),
@@ -47,7 +47,7 @@ describe('commands of the replicated map', () => {
     const known = fc.tuple(fc.nat(2), fc.uint8Array({ maxLength: 60 })).map(([op, rest]) => Uint8Array.of(op, ...rest));
     const garbage = fc.array(known, { maxLength: 20 });
     await fc.assert(
-      fc.asyncProperty(garbage, async (list) => {
+      fc.property(garbage, async (list) => {
         const machine = new KvStateMachine();
         const results = await machine.apply(list.map((data, i) => ({ index: i + 1, term: 1, data })));
         expect(results).toHaveLength(list.length);
@@ -112,7 +112,7 @@ describe('the replicated map', () => {
 
   it('writes equal snapshots for equal states, and restores from one', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(command, { maxLength: 30 }), async (commands) => {
+      fc.property(fc.array(command, { maxLength: 30 }), async (commands) => {
         const [a, b, c] = [new KvStateMachine(), new KvStateMachine(), new KvStateMachine()];
         await apply(a, ...commands);
         await apply(b, ...commands);

@@ -1,5 +1,5 @@
 import { type ChangeStep, configurationOf, type Member } from '@k8sop/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { successorOfUnwanted, type MembershipView, planMembership, voterTarget } from './membership-plan.ts';
 
@@ -222,7 +222,7 @@ function votersAfterKill(given: { from: number; to: number; leader: number; stal
 }
 
 describe('a scale-down', () => {
-  it('keeps a majority of the voters when the next pod to stop is killed, whoever leads', () => {
+  it('keeps a majority of the voters when the next pod to stop is killed, whoever leads', async () => {
     const cases = fc.constantFrom(3, 5, 7).chain((from) =>
       fc.record({
         from: fc.constant(from),
@@ -236,6 +236,6 @@ describe('a scale-down', () => {
       const { voters, running } = votersAfterKill(given);
       expect(running.length * 2).toBeGreaterThan(voters.length);
     });
-    fc.assert(property, { numRuns: 1_000 });
+    await fc.assert(property, { numRuns: 1_000 });
   });
 });

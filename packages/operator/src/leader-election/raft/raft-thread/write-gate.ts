@@ -32,8 +32,7 @@ const promotionLimitMs = 15_000;
 const pollMs = 20;
 
 type Phase =
-  | { readonly type: 'new' | 'written' | 'formed' | 'closed' }
-  | { readonly type: 'forming'; readonly sinceMs: number };
+  { readonly type: 'new' | 'written' | 'formed' | 'closed' } | { readonly type: 'forming'; readonly sinceMs: number };
 
 /** A period in which this leader is the only voter, although more are wanted. */
 interface Shortage {
