@@ -12,6 +12,7 @@ const App = customResource({
   status: Type.Object({ conditions: Type.Optional(Conditions()) }),
 });
 const container = new Container('db', 'db:1');
+const codeOf = (warning: string) => warning.split(':')[0];
 
 function applySet(ctx: HandlerContext<typeof App>) {
   const { replicas, service = 'a' } = ctx.resource.spec;
@@ -19,7 +20,10 @@ function applySet(ctx: HandlerContext<typeof App>) {
   return ctx.apply(replicas === undefined ? set : set.replicas(replicas), { onImmutable: 'replace' });
 }
 
-describe.each([false, true])('a workload with metadataOnly: %s', (metadataOnly) => {
+describe.each([
+  { metadataOnly: false, readinessCodes: [] },
+  { metadataOnly: true, readinessCodes: ['K8SOP_MISSING_STATUS'] },
+])('a workload with metadataOnly: $metadataOnly', ({ metadataOnly, readinessCodes }) => {
   const operator = new Operator(App)
     .owns({ kind: StatefulSet, metadataOnly, deletable: true })
     .reconcile(async (ctx) => void (await applySet(ctx)));
@@ -38,7 +42,7 @@ describe.each([false, true])('a workload with metadataOnly: %s', (metadataOnly) 
       await t.idle();
     }
     expect((await t.get(StatefulSet, 'db'))?.spec?.replicas).toBe(replicas);
-    expect(warnings.map((warning) => warning.split(':')[0])).toEqual(codes);
+    expect(warnings.map(codeOf)).toEqual(codes);
   });
 
   it('causes a warning in readyAs only if the cache lacks its status', async () => {
@@ -51,6 +55,6 @@ describe.each([false, true])('a workload with metadataOnly: %s', (metadataOnly) 
       await t.apply(App.manifest('shop', { spec: { service } }));
       await t.idle();
     }
-    expect(warnings).toEqual(metadataOnly ? [expect.stringMatching(/^K8SOP_MISSING_STATUS/)] : []);
+    expect(warnings.map(codeOf)).toEqual(readinessCodes);
   });
 });
