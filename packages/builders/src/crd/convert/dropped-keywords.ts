@@ -23,6 +23,7 @@ export function warnOfDroppedKeywords(
   path: string,
   { warn }: Conversion,
 ): void {
+  if (converted.enum !== undefined) return; // a list of values is exact
   const present = members.filter(isJsonSchema).filter((member) => member['type'] !== 'null');
   for (const [keyword, value] of Object.entries(schema)) {
     if (!isDropped(keyword, schema) || holdsIn(converted, keyword, value)) continue;
@@ -52,7 +53,8 @@ function keepsUnknownFields(keyword: string, value: unknown): boolean {
 }
 
 function remedyFor(keyword: string, value: unknown, schema: JsonSchema): string {
-  if (keepsUnknownFields(keyword, value)) return "Write 'x-kubernetes-preserve-unknown-fields': true instead";
+  if (keepsUnknownFields(keyword, value))
+    return 'Write one Type.Object with that option, and check the rest with cel()';
   if (Array.isArray(schema['type'])) return 'Write a Type.Union, and set it on a member';
-  return 'Set it on a member, or check the value with cel() or .validate()';
+  return 'Check the value with cel() or .validate(), or set it on a member that is no object';
 }
