@@ -115,6 +115,16 @@ describe('kubeconfig', () => {
     expect(await auth.credentials({ signal })).toMatchObject(expected);
   });
 
+  it.each([
+    ['the same server', {}, 'second-token'],
+    ['another server', { server: 'https://prod.example' }, validToken],
+  ])('keeps its server when a context for %s replaces its own', async (_, cluster, token) => {
+    const auth = await openWith(kubeconfig({}));
+    await writeFile(file, kubeconfig({ cluster, user: { token: 'second-token' } }).replaceAll('"x"', '"renamed"'));
+    const expected = { server: server.url, headers: { authorization: `Bearer ${token}` } };
+    expect(await auth.credentials({ signal })).toMatchObject(expected);
+  });
+
   it('authenticates with a client certificate', async () => {
     const pair = await server.authority?.issueClient('cert-user', ['system:masters']);
     const encode = (pem: string | undefined): string => Buffer.from(String(pem)).toString('base64');

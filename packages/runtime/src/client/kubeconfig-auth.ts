@@ -34,6 +34,7 @@ export interface KubeconfigAuthOptions extends KubeconfigChoice {
 /** The contents of the files, without the credentials that a plugin adds. */
 interface FileConfig {
   readonly contextName: string;
+  readonly contextNames: readonly string[];
   readonly clusterName: string;
   readonly credentials: Credentials;
   readonly issuer: CredentialIssuer | undefined;
@@ -66,9 +67,7 @@ export class KubeconfigAuth implements ClusterAuth {
    */
   static async open(options: KubeconfigAuthOptions): Promise<KubeconfigAuth> {
     const clock = options.clock ?? systemClock;
-    const configured = await readFileConfig(options, clock);
-    // A later `kubectl config use-context` must not move this process to another cluster.
-    return new KubeconfigAuth({ ...options, context: configured.contextName }, clock, configured);
+    return new KubeconfigAuth(options, clock, await readFileConfig(options, clock));
   }
 
   get clusterName(): string {
@@ -99,7 +98,7 @@ export class KubeconfigAuth implements ClusterAuth {
 
   async #read(signal: AbortSignal): Promise<Credentials> {
     // While a file is being replaced, its previous contents stay in use.
-    const configured = await readFileConfig(this.#options, this.#clock).catch(() => this.#configured);
+    const configured = await this.#reread().catch(() => this.#configured);
     const isSameIssuer = configured.issuerText === this.#configured.issuerText;
     if (!isSameIssuer) this.#issued = undefined;
     const issuer = isSameIssuer ? this.#configured.issuer : configured.issuer;
@@ -109,6 +108,21 @@ export class KubeconfigAuth implements ClusterAuth {
     const leftMs = (this.#issued?.expiresMs ?? Infinity) - this.#clock.wallMs();
     this.#latest = { credentials, untilMs: this.#clock.nowMs() + Math.min(rereadMs, leftMs) };
     return credentials;
+  }
+
+  /** A later `kubectl config use-context` must not move this process to another cluster or user. */
+  async #reread(): Promise<FileConfig> {
+    const { contextName, credentials } = this.#configured;
+    try {
+      return await readFileConfig({ ...this.#options, context: contextName }, this.#clock);
+    } catch (error) {
+      // A tool that rotates the file may rename the context.
+      const current = await readFileConfig(this.#options, this.#clock);
+      const isRenamed =
+        !current.contextNames.includes(contextName) && current.credentials.server === credentials.server;
+      if (isRenamed) return current;
+      throw error;
+    }
   }
 
   async #issue(issuer: CredentialIssuer, signal: AbortSignal): Promise<IssuedCredentials> {
@@ -186,6 +200,7 @@ async function readFileConfig(options: KubeconfigAuthOptions, clock: Clock): Pro
   const authorization = sendsCredentials ? configured : undefined;
   return {
     contextName: context.name,
+    contextNames: context.allNames,
     clusterName: context.clusterName,
     credentials: {
       server: server.value.replace(/\/+$/, ''),

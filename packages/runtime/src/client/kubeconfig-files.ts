@@ -12,6 +12,8 @@ export interface KubeconfigChoice extends KubeconfigSource {
 
 export interface ChosenContext {
   readonly name: string;
+  /** The names of all contexts in the files. */
+  readonly allNames: readonly string[];
   readonly clusterName: string;
   readonly cluster: KubeconfigFields;
   /** Undefined for a context without user. */
@@ -45,6 +47,7 @@ export async function readContext({ files, content, context }: KubeconfigChoice)
   const user = chosen.text('user');
   return {
     name,
+    allNames: entryNames(configs, 'contexts'),
     clusterName: chosen.text('cluster'),
     cluster: find(`${chosen.path}.cluster`, 'clusters', chosen.text('cluster')),
     user: user === '' ? undefined : find(`${chosen.path}.user`, 'users', user),
@@ -60,9 +63,12 @@ function entryOf(configs: readonly KubeconfigFields[], list: string, name: strin
   return undefined;
 }
 
+function entryNames(configs: readonly KubeconfigFields[], list: string): readonly string[] {
+  return configs.flatMap((config) => config.sections(list).map((entry) => String(entry.raw('name'))));
+}
+
 function namesIn(configs: readonly KubeconfigFields[], list: string): string {
-  const names = configs.flatMap((config) => config.sections(list).map((entry) => entry.text('name')));
-  return [...new Set(names)].join(', ') || 'none';
+  return [...new Set(entryNames(configs, list))].join(', ') || 'none';
 }
 
 async function readIfPresent(file: string): Promise<Uint8Array | undefined> {
