@@ -34,7 +34,8 @@ catalog:
   "@bufbuild/protobuf": 2.17.0
   "@grpc/grpc-js": 1.14.7
   "@kubernetes/client-node": 2.0.2
-  "@peculiar/x509": 3.1.0
+  # Version 3 is an ES module. In a bundle with chunks it runs before reflect-metadata, which it needs first.
+  "@peculiar/x509": 2.2.0
   reflect-metadata: 0.2.2
   safe-stable-stringify: 3.0.1
   typebox: 1.4.9
