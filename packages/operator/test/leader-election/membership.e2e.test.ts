@@ -79,7 +79,7 @@ describe('leaving a cluster', () => {
     const leader = await group.leader();
     await expect(group.node(leader).cluster.remove(leader)).rejects.toMatchObject({
       code: 'RAFT_CHANGE_REFUSED',
-      message: expect.stringContaining('call leave() first'),
+      message: expect.stringContaining('call leave() instead'),
     });
   }, 120_000);
 });
