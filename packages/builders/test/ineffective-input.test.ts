@@ -42,6 +42,7 @@ describe('a keyword on a whole union, intersection or type list', () => {
     ['a limit on a member', Type.Union([Type.Integer({ maximum: 5 }), Type.Null()], { default: 1, description: 'a' })],
     ['a repeated limit', Type.Union([Type.Number({ exclusiveMinimum: 0 }), Type.Null()], { exclusiveMinimum: 0 })],
     ['a limit on literals', Type.Union([Type.Literal('a'), Type.Literal('b')], { maxLength: 10 })],
+    ['the format of an int-or-string', Type.Union([Type.Integer(), Type.String()], { format: 'int-or-string' })],
     ['a closed intersection', Type.Intersect([a, b], { additionalProperties: false, required: ['b'] })],
     ['an open intersection', Type.Intersect([a, b], { 'x-kubernetes-preserve-unknown-fields': true })],
     ['limits beside a type list', Type.Unsafe({ type: ['string', 'null'], maxLength: 3, not: { enum: ['a'] } })],

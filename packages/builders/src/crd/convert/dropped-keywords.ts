@@ -9,6 +9,7 @@ import { typeKeywords } from './keyword.ts';
 /** Values that restrict nothing. The API server prunes unknown fields also without `additionalProperties: false`. */
 const neutralValues: JsonSchema = {
   additionalProperties: false,
+  format: 'int-or-string',
   uniqueItems: false,
   minLength: 0,
   minItems: 0,
