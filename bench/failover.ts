@@ -24,9 +24,12 @@
  * it are reported in `afterRaise`, and count for no other figure. `strayLapses` counts the lapses that no fault caused,
  * and stderr names the step in which each ended.
  *
- * All processes share this host, so a process that starts can stall the leader, which would count as a lapse. The load
- * and the other replicas are therefore paused while a replica loads its code, and during each round of etcd. Such a pause
- * also lasts for over a second, and is over before the wait that precedes the next fault.
+ * All processes share this host, so a process that starts or exits can stall the leader, which would count as a lapse.
+ * The load and the other replicas are therefore paused while a replica exits and loads its code again, and during each
+ * round of etcd. Such a pause also lasts for over a second, and is over before the wait that precedes the next fault.
+ *
+ * Replicas get the Node options of the template. The successor after a SIGTERM is usually the replica that the crash
+ * before it restarted, and without those options V8's four background threads starve its Raft thread while it warms up.
  */
 import { randomInt } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
@@ -42,6 +45,7 @@ import type { LogLine, Replica } from '../e2e/harness/replica.ts';
 import { Stage } from '../e2e/harness/stage.ts';
 import { createWebApps, startLoad, type SteadyLoad } from '../e2e/harness/steady-load.ts';
 import { takeOver } from '../e2e/harness/take-over.ts';
+import { here, startOptions } from './as-installed.ts';
 import { EtcdCluster, type EtcdTimeouts, etcdVersion } from './failover-etcd.ts';
 
 type Variant = 'crash' | 'sigterm' | 'sigstop' | 'partition';
@@ -100,6 +104,7 @@ let doing = 'the start';
 let load: SteadyLoad | undefined;
 const stage = await Stage.open({
   program: fileURLToPath(new URL('./timed-operator.ts', import.meta.url)),
+  nodeOptions: await startOptions(here),
   env: { ELECTION_TIMEOUT_MS: String(electionTimeoutMs) },
   disk: storage === 'level',
   network,
@@ -136,7 +141,7 @@ async function measure(): Promise<void> {
     for (; complete < rounds; complete++) {
       for (const variant of variants) await once(variant);
       if (etcd === undefined) continue;
-      await whilePaused(async () => {
+      await whilePaused(stage.replicas, async () => {
         await etcd.resume();
         etcdMs.push(await etcd.crash());
         etcd.pause();
@@ -162,10 +167,9 @@ async function pauseLoad(): Promise<void> {
   load = undefined;
 }
 
-/** Pauses the load and the running replicas, for so long that the lapse of the lease raises nothing. */
-async function whilePaused(work: () => Promise<void>): Promise<void> {
+/** Pauses the load and these replicas, for so long that the lapse of the lease raises nothing. */
+async function whilePaused(paused: readonly Replica[], work: () => Promise<void>): Promise<void> {
   await pauseLoad();
-  const paused = stage.replicas.filter(({ running }) => running);
   for (const replica of paused) replica.signal('SIGSTOP');
   try {
     await Promise.all([work(), sleepMs(longFaultMs)]);
@@ -230,8 +234,9 @@ async function recover(variant: Variant, replica: Replica): Promise<void> {
     await sleepMs(longFaultMs);
     stage.network.heal(replica.ordinal, 'peers');
   } else {
-    await replica.ended();
-    await whilePaused(async () => {
+    if (variant === 'sigterm') await replica.logged(({ msg }) => msg === 'raft: node stops'); // it needs its peers until then
+    const others = stage.replicas.filter((other) => other !== replica);
+    await whilePaused(others, async () => {
       await stage.startAgain(replica.ordinal);
       await timeoutOf(replica);
     });

@@ -24,6 +24,8 @@ export interface StageOptions {
   readonly replicas?: number;
   /** The operator's program, absolute. @default this app's */
   readonly program?: string;
+  /** Options of Node for each replica. @default none */
+  readonly nodeOptions?: readonly string[];
   /** Without it the replicas keep nothing across a restart. @default true */
   readonly disk?: boolean;
   readonly env?: Readonly<Record<string, string>>;
@@ -289,12 +291,12 @@ function replicaOptions(
   ordinal: number,
   peers: string,
   directory: string,
-  { program, disk = true, env = {}, network, onLine, logLimitMs }: StageOptions,
+  { program, nodeOptions = [], disk = true, env = {}, network, onLine, logLimitMs }: StageOptions,
 ): ConstructorParameters<typeof Replica>[0] {
   const own = fileURLToPath(new URL('webapp-replica.ts', import.meta.url));
   return {
     ordinal,
-    command: [...nodeArguments, program ?? own],
+    command: [...nodeOptions, ...nodeArguments, program ?? own],
     logLimitMs,
     env: {
       KUBECONFIG: join(directory, 'kubeconfig'),
