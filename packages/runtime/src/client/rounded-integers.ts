@@ -6,39 +6,43 @@ import { RuntimeError } from '../errors.ts';
 
 const maxRecorded = 50_000;
 
-/** The original digits by the rounded ones. Shared by all clients, because values pass from one to another. */
-const originals = new Map<string, string>();
+/** The digits after rounding. Shared by all clients, because values pass from one to another. */
+const rounded = new Set<string>();
 
-/** Call with all JSON that the API server sends. */
+/** A string, so that its content is passed over, or a long integer. */
+const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|(?<=[:,[]-?)(\d{16,19})(?=[,}\]])/g;
+
+/** Call with each JSON document that the API server sends. */
 export function recordRoundedIntegers(json: string): void {
   if (!/\d\d\d\d\d\d\d\d\d{8}/.test(json)) return; // 16 digits; V8 skips ahead only over an unrolled prefix
-  for (const [digits] of json.matchAll(/(?<=[:,[]-?)\d{16,19}(?=[,}\]])/g)) {
-    const rounded = String(Number(digits));
-    if (rounded === digits) continue;
-    originals.delete(rounded);
-    originals.set(rounded, String(BigInt(digits))); // a substring would keep all of `json` alive
-    if (originals.size > maxRecorded) originals.delete(originals.keys().next().value ?? '');
+  if (!/[:,[]-?\d{16}/.test(json)) return; // spares the scan of all strings
+  for (const [, digits] of json.matchAll(tokens)) {
+    const read = String(Number(digits));
+    if (digits === undefined || read === digits) continue;
+    rounded.delete(read);
+    rounded.add(read);
+    if (rounded.size > maxRecorded) rounded.delete(rounded.values().next().value ?? '');
   }
 }
 
-/** @throws RuntimeError `INTEGER_ROUNDED` if a number or string in `json` has the digits of a rounded integer. */
+/**
+ * @throws RuntimeError `INTEGER_ROUNDED` if a number or string in `json` has the digits of a rounded integer. The message has no
+ * digits, because they may come from an object that its reader may not see.
+ */
 export function assertNotRounded(json: string): void {
-  if (originals.size === 0 || originalIn(json) === undefined) return;
-  const [path, digits] = locate(JSON.parse(json), '');
-  const problem = `${path.replace(/^\./, '')} would be written rounded: the cluster has ${digits}, which exceeds 2^53`;
-  throw new RuntimeError('INTEGER_ROUNDED', `${problem}; leave the field out, or declare it as a string`);
+  if (rounded.size === 0 || !hasRounded(json)) return;
+  const path = locate(JSON.parse(json), '').replace(/^\./, '');
+  const problem = `${path} would be written rounded: it has the digits of an integer above 2^53 that was rounded when it was read`;
+  throw new RuntimeError('INTEGER_ROUNDED', `${problem}; leave the field out, or declare that integer as a string`);
 }
 
-function originalIn(json: string): string | undefined {
-  return json
-    .match(/\d{16,}/g)
-    ?.map((digits) => originals.get(digits))
-    .find((digits) => digits !== undefined);
+function hasRounded(json: string): boolean {
+  return json.match(/\d{16,}/g)?.some((digits) => rounded.has(digits)) === true;
 }
 
-function locate(value: unknown, path: string): readonly [path: string, digits: string | undefined] {
+function locate(value: unknown, path: string): string {
   const members = typeof value === 'object' && value !== null ? Object.entries(value) : [];
-  const [name, member] = members.find(([, inner]) => originalIn(JSON.stringify(inner)) !== undefined) ?? [];
-  if (name === undefined) return [path, originalIn(JSON.stringify(value))];
+  const [name, member] = members.find(([, inner]) => hasRounded(JSON.stringify(inner))) ?? [];
+  if (name === undefined) return path;
   return locate(member, Array.isArray(value) ? `${path}[${name}]` : `${path}.${name}`);
 }
