@@ -117,6 +117,21 @@ export function capturePatch(object: KubeObject, given: object): JsonObject {
   return JSON.parse(text) as JsonObject;
 }
 
+/**
+ * A spread of an object's metadata brings its `managedFields` along. A cache keeps only some entries, so the patch would delete the
+ * others. Entries that differ from those of the `unedited` objects are the author's own, and stay in the patch.
+ */
+export function withoutCopiedManagedFields(
+  patch: JsonObject,
+  unedited: readonly (KubeObject | undefined)[],
+): JsonObject {
+  if (!isObject(patch['metadata'])) return patch;
+  const { managedFields, ...metadata } = patch['metadata'];
+  const isSpread = managedFields !== undefined && ('name' in metadata || 'uid' in metadata);
+  const isCopy = isSpread && unedited.some((object) => sameJson(managedFields, object?.metadata.managedFields));
+  return isCopy ? { ...patch, metadata } : patch;
+}
+
 function assertArguments(object: KubeObject, patch: unknown): void {
   assertAwaited(object, 'ctx.patch(): the object');
   assertAwaited(patch, 'ctx.patch(): the patch');
