@@ -80,7 +80,7 @@ export async function forEachChild<T>(children: Iterable<T>, write: (child: T) =
   if (rejection !== undefined) throw rejection;
 }
 
-/** `ctx.delete` with `{ owned: true }`. For an owned kind it sends nothing unless the cache shows a child. */
+/** `ctx.delete` with `{ owned: true }`. For an owned kind it sends nothing unless the cache shows a child, or lacks the given UID. */
 export async function deleteChild(
   ports: ChildDeletionPorts,
   { owner, existence, write }: Parent,
@@ -89,11 +89,12 @@ export async function deleteChild(
 ): Promise<void> {
   const { spec } = ports;
   const informer = isOwnedKind(spec, kind) ? ports.informers.locate(kind, key) : undefined;
-  if (informer?.state.phase === 'absent' && informer.size === 0 && isOptionalKind(spec, kind)) return;
-  const seen =
-    informer?.state.phase === 'synced'
-      ? informer.get(key)
-      : await ports.client.get(kind, key, { signal: write.signal });
+  const cached = informer?.get(key);
+  // `ctx.client` may have just created the object with this UID.
+  const mayLag = options.uid !== undefined && options.uid !== cached?.metadata.uid;
+  if (!mayLag && informer?.state.phase === 'absent' && informer.size === 0 && isOptionalKind(spec, kind)) return;
+  const isCurrent = !mayLag && informer?.state.phase === 'synced';
+  const seen = isCurrent ? cached : await ports.client.get(kind, key, { signal: write.signal });
   const isWanted = (object: KubeObject): boolean =>
     accessTo(object, { spec, owner }).delete && (options.uid === undefined || options.uid === object.metadata.uid);
   if (seen === undefined || seen.metadata.deletionTimestamp !== undefined || !isWanted(seen)) return;
