@@ -173,10 +173,17 @@ export class StatusWriter<T extends KubeObject> {
     try {
       await this.#send();
     } catch (error) {
+      if (hasTooFewFields(error) && this.#staysEmpty()) return;
       const waits = fields === undefined && lacksStatusFields(error);
       if (isPermanentlyInvalid(error) && !waits) [this.#fields, this.#conditions, this.#set] = before;
       throw error;
     }
+  }
+
+  /** Whether the write sets nothing and removes nothing. */
+  #staysEmpty(): boolean {
+    const values = [this.#base, this.#configuration()].flatMap((object) => Object.values(statusOf(object)));
+    return values.every((value) => value === undefined);
   }
 
   #mergeChanges(changes: readonly ConditionInput[]): void {
@@ -303,6 +310,15 @@ export function lacksStatusFields(error: unknown): error is StatusError {
   const isMissing = ({ reason, field = '' }: StatusCause): boolean =>
     reason === 'FieldValueRequired' && field.startsWith('status.') && !field.startsWith('status.conditions');
   return causes.length > 0 && causes.every(isMissing);
+}
+
+/** Whether the server rejected a status only because of the `minProperties` of its schema. */
+function hasTooFewFields(error: unknown): boolean {
+  if (!isServerStatus(error, 422)) return false;
+  const { causes = [] } = error.details;
+  const isTooFew = ({ field, message = '' }: StatusCause): boolean =>
+    field === 'status' && /at least \d+ properties/.test(message);
+  return causes.length > 0 && causes.every(isTooFew);
 }
 
 function statusOf(object: KubeObject): Status {
