@@ -10,12 +10,12 @@ import {
 import { isObject, warnOnce } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/syntax';
 import { type AnyKind, RuntimeError, seededRandom } from '@k8sop/runtime';
+import type { DefinedKind } from '@k8sop/runtime/internal';
 import { conversionFailureOf } from '../webhooks/conversion-annotations.ts';
 import { Converter, type Version, type VersionedObject } from '../webhooks/conversion/converter.ts';
 import { memberOf, objectFrom } from '../webhooks/json-object.ts';
 import { fieldSchema } from '../webhooks/conversion/remainder.ts';
 import { sampleValue } from '../webhooks/conversion/sample-values.ts';
-import type { DefinedKind } from '../webhooks/defined-kind.ts';
 
 /** Options of `checkConversions`. */
 export interface ConversionCheckOptions {

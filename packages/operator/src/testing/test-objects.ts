@@ -13,7 +13,7 @@ import {
   type ResourceKind,
   RuntimeError,
 } from '@k8sop/runtime';
-import { isDefinedKind } from '../webhooks/defined-kind.ts';
+import { isDefinedKind } from '@k8sop/runtime/internal';
 import type { OperatorLog } from './operator-log.ts';
 
 /** Where a test looks for an object. */

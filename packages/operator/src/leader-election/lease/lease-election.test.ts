@@ -10,7 +10,7 @@ import {
   StatusError,
 } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { LeaseElection } from './lease-election.ts';
 import type { OpenElection } from '../election.ts';
 
@@ -446,6 +446,16 @@ describe('an election by a Lease object', () => {
     await scene.clock.advanceAsync(4_000);
     expect(a.election.gate.current?.term).toBe(2);
     await a.stop();
+  });
+
+  it('ignores an invalid variable of Raft', async () => {
+    vi.stubEnv('K8SOP_RAFT_PEERS', 'no peers');
+    const scene = new Scene();
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(1);
+    expect(a.election.gate.current).toBeDefined();
+    await a.stop();
+    vi.unstubAllEnvs();
   });
 
   it('rejects an invalid Lease name', () => {

@@ -4,7 +4,7 @@ import { kindOf } from '@k8sop/builders/kinds';
 import { groupOf } from '@k8sop/builders/internal';
 import { type ControllerSpec, defaultFinalizer, type KubeObject, parseLabelSelector } from '@k8sop/runtime';
 import { finalizersAnnotation, namespaceSelectorsAnnotation } from '../../manifests/scope-annotations.ts';
-import { reconciles } from '../../webhooks/webhook-needs.ts';
+import { reconciles } from '../../spec-needs.ts';
 import { groupKind, resourceName } from '../identity.ts';
 import { allowsFinalizers, type Grant, installedGrants, scopeCoverage } from '../input/installed-scope.ts';
 import type { OperatorNeeds } from '../input/operator-needs.ts';

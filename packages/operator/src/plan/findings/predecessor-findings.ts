@@ -5,7 +5,7 @@ import { kindOf } from '@k8sop/builders/kinds';
 import { groupOf } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { AnyKind, ControllerSpec, KubeObject } from '@k8sop/runtime';
-import { reconciles } from '../../webhooks/webhook-needs.ts';
+import { reconciles } from '../../spec-needs.ts';
 import { resourceName } from '../identity.ts';
 import { type Finding, note, pluralOf, subjectOf } from '../plan.ts';
 import { podTemplateOf } from '../simulation/change-log.ts';

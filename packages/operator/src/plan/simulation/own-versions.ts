@@ -1,9 +1,10 @@
 /** Shows stored objects in the version that the operator reads them in, as the API server would. */
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { ControllerSpec, KubeObject } from '@k8sop/runtime';
+import type { DefinedKind } from '@k8sop/runtime/internal';
 import { conversionFailureOf } from '../../webhooks/conversion-annotations.ts';
 import { Converter } from '../../webhooks/conversion/converter.ts';
-import { convertedKinds, type DefinedKind } from '../../webhooks/defined-kind.ts';
+import { convertedKinds } from '../../webhooks/webhook-needs.ts';
 import { groupKind, resourceName } from '../identity.ts';
 
 export class OwnVersions {

@@ -2,13 +2,13 @@
 import { groupOf } from '@k8sop/builders/internal';
 import { parseLabelRequirements } from '@k8sop/builders/syntax';
 import type { ResourceKind } from '@k8sop/runtime';
+import { isDefinedKind } from '@k8sop/runtime/internal';
 import type { AdmissionRequest } from './admission-handlers.ts';
 import { type AdmissionRule, admissionRule, hasNamespace } from './admission-rule.ts';
 import { withDefaulters, withDefaultedPrevious } from './defaulting.ts';
 import { type Installation, notOwn } from './own-objects.ts';
 import { addressesOf, type Match } from './rule-address.ts';
 import type { WebhookSpec } from '../webhook-needs.ts';
-import { isDefinedKind } from '../defined-kind.ts';
 import { defaultingPath, validationPath } from '../webhook-paths.ts';
 
 export interface RuleWebhook extends AdmissionRule {

@@ -2,7 +2,7 @@
 import type { CustomResourceDefinition, StructuralSchema } from '@k8sop/builders/crd';
 import { anyDefinitionOf, typeOfKind } from '@k8sop/builders/schema';
 import type { AnyKind } from '@k8sop/runtime';
-import { isDefinedKind } from '../defined-kind.ts';
+import { isDefinedKind } from '@k8sop/runtime/internal';
 import { fieldSchema } from '../conversion/remainder.ts';
 
 export interface Shape {

@@ -1,6 +1,5 @@
 /** Serves an operator's webhooks on loopback for an API server on this machine, with a throwaway CA and without a Secret. */
 import { type KubeObject, type Logger, type Metrics, noMetrics, silentLogger } from '@k8sop/runtime';
-import { issueCa, issueLeaf } from '../../certificates/issue-certificate.ts';
 import { reviewHandler, type ReviewPorts } from './reviews.ts';
 import { webhookConfigurations } from './webhook-configurations.ts';
 import { WebhookListener } from './webhook-listener.ts';
@@ -27,6 +26,8 @@ export async function serveWebhooksLocally(
   { logger = silentLogger, metrics = noMetrics, namespace = name, deployedName, serverResult }: LocalOptions = {},
 ): Promise<LocalWebhooks> {
   const host = '127.0.0.1';
+  // A pod loads this file too, and needs the X.509 library only when it issues a certificate.
+  const { issueCa, issueLeaf } = await import('../../certificates/issue-certificate.ts');
   const ca = await issueCa(Date.now());
   const leaf = await issueLeaf(ca, [host], Date.now());
   const operator = Promise.withResolvers<OperatorAccess>();

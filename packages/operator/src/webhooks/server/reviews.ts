@@ -1,5 +1,6 @@
 /** Routes each URL path to its webhook. Not here: HTTP, TLS and the reviews' formats. */
 import { type KubeClient, type Logger, type Metrics, RuntimeError } from '@k8sop/runtime';
+import type { DefinedKind } from '@k8sop/runtime/internal';
 import { applyDefaults, guardScale, validate } from '../admission/own-kind-verdicts.ts';
 import { admissionCache } from '../admission/admission-cache.ts';
 import { admissionRoute, type Decide, guarded, type ReviewRequest } from '../admission/admission-review.ts';
@@ -11,8 +12,7 @@ import { ReviewOutcomes } from '../review-outcomes.ts';
 import { decideAll, ruleDecision, type ServerResult } from '../admission/rule-decision.ts';
 import { type RouterPorts, ruleRouter } from '../admission/rule-router.ts';
 import { type RuleWebhook, ruleWebhooks } from '../admission/rule-configuration.ts';
-import { hasOwnAdmission, type OperatorAccess, type WebhookSpec } from '../webhook-needs.ts';
-import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
+import { convertedKinds, hasOwnAdmission, type OperatorAccess, type WebhookSpec } from '../webhook-needs.ts';
 import {
   conversionPath,
   defaultingPath,

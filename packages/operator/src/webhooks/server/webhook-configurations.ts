@@ -10,13 +10,13 @@ import {
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
 import { parseLabelRequirements } from '@k8sop/builders/syntax';
+import type { DefinedKind } from '@k8sop/runtime/internal';
 import type { BundleTarget, ClientConfig } from '../../certificates/ca-bundle.ts';
 import { losesData, needsGuard, needsRefresh, specChanged } from '../admission/conversion-guard.ts';
 import { mayShowMarks } from '../admission/dry-run.ts';
 import type { Installation } from '../admission/own-objects.ts';
 import { matchOf, ruleWebhooks } from '../admission/rule-configuration.ts';
-import { hasOwnAdmission, type WebhookSpec } from '../webhook-needs.ts';
-import { convertedKinds, type DefinedKind } from '../defined-kind.ts';
+import { convertedKinds, hasOwnAdmission, type WebhookSpec } from '../webhook-needs.ts';
 import {
   conversionPath,
   defaultingPath,

@@ -1,6 +1,7 @@
 /** The kinds whose CRDs an operator installs. */
 import type { VersionConversion } from '@k8sop/builders/crd';
-import type { AnyKind, ControllerSpec } from '@k8sop/runtime';
+import type { AnyKind } from './context/context.ts';
+import type { ControllerSpec } from './controller-spec.ts';
 
 /** A kind that `customResource()` or `k8sop-manifests types --own` made. */
 export interface DefinedKind extends AnyKind {
@@ -16,9 +17,4 @@ export function isDefinedKind(kind: AnyKind): kind is DefinedKind {
 export function definedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
   const kinds = specs.flatMap((spec) => [spec, ...spec.owns, ...spec.watches].map(({ kind }) => kind));
   return [...new Set(kinds)].filter(isDefinedKind);
-}
-
-/** Those of them that have `up` and `down`. */
-export function convertedKinds(specs: readonly ControllerSpec[]): readonly DefinedKind[] {
-  return definedKinds(specs).filter(({ conversions }) => conversions !== undefined);
 }
