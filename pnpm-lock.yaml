@@ -18,6 +18,9 @@ catalogs:
     '@peculiar/x509':
       specifier: 2.2.0
       version: 2.2.0
+    pino-std-serializers:
+      specifier: 7.1.0
+      version: 7.1.0
     reflect-metadata:
       specifier: 0.2.2
       version: 0.2.2
@@ -410,6 +413,25 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
 
+  packages/certificates:
+    dependencies:
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../builders
+      '@k8sop/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@peculiar/x509':
+        specifier: 'catalog:'
+        version: 2.2.0
+      reflect-metadata:
+        specifier: 'catalog:'
+        version: 0.2.2
+    devDependencies:
+      '@k8sop/apiserver':
+        specifier: workspace:*
+        version: link:../apiserver
+
   packages/cli:
     dependencies:
       '@k8sop/apiserver':
@@ -466,6 +488,34 @@ importers:
         specifier: link:..
         version: link:..
 
+  packages/leader-election:
+    dependencies:
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../builders
+      '@k8sop/certificates':
+        specifier: workspace:*
+        version: link:../certificates
+      '@k8sop/discovery-dns':
+        specifier: workspace:*
+        version: link:../discovery-dns
+      '@k8sop/raft-core':
+        specifier: workspace:*
+        version: link:../raft-core
+      '@k8sop/raft-grpc':
+        specifier: workspace:*
+        version: link:../raft-grpc
+      '@k8sop/raft-level':
+        specifier: workspace:*
+        version: link:../raft-level
+      '@k8sop/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+    devDependencies:
+      '@k8sop/apiserver':
+        specifier: workspace:*
+        version: link:../apiserver
+
   packages/operator:
     dependencies:
       '@k8sop/builders':
@@ -490,7 +540,7 @@ importers:
         specifier: 'catalog:'
         version: 2.2.0
       pino-std-serializers:
-        specifier: 7.1.0
+        specifier: 'catalog:'
         version: 7.1.0
       reflect-metadata:
         specifier: 'catalog:'
@@ -499,12 +549,24 @@ importers:
         specifier: 'catalog:'
         version: 3.0.1
     devDependencies:
-      '@grpc/grpc-js':
-        specifier: 'catalog:'
-        version: 1.14.7
       '@k8sop/apiserver':
         specifier: workspace:*
         version: link:../apiserver
+      '@k8sop/certificates':
+        specifier: workspace:*
+        version: link:../certificates
+      '@k8sop/leader-election':
+        specifier: workspace:*
+        version: link:../leader-election
+      '@k8sop/operator-core':
+        specifier: workspace:*
+        version: link:../operator-core
+      '@k8sop/operator-tools':
+        specifier: workspace:*
+        version: link:../operator-tools
+      '@k8sop/webhooks':
+        specifier: workspace:*
+        version: link:../webhooks
       axios:
         specifier: 1.23.0
         version: 1.23.0(debug@4.4.3(supports-color@7.2.0))(supports-color@7.2.0)
@@ -517,6 +579,71 @@ importers:
       undici:
         specifier: 'catalog:'
         version: 8.14.1
+
+  packages/operator-core:
+    dependencies:
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../builders
+      '@k8sop/leader-election':
+        specifier: workspace:*
+        version: link:../leader-election
+      '@k8sop/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@k8sop/webhooks':
+        specifier: workspace:*
+        version: link:../webhooks
+      pino-std-serializers:
+        specifier: 'catalog:'
+        version: 7.1.0
+      safe-stable-stringify:
+        specifier: 'catalog:'
+        version: 3.0.1
+    devDependencies:
+      '@k8sop/apiserver':
+        specifier: workspace:*
+        version: link:../apiserver
+      '@k8sop/raft-core':
+        specifier: workspace:*
+        version: link:../raft-core
+      '@k8sop/raft-grpc':
+        specifier: workspace:*
+        version: link:../raft-grpc
+      '@k8sop/raft-level':
+        specifier: workspace:*
+        version: link:../raft-level
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
+      typebox:
+        specifier: 'catalog:'
+        version: 1.4.9
+
+  packages/operator-tools:
+    dependencies:
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../builders
+      '@k8sop/leader-election':
+        specifier: workspace:*
+        version: link:../leader-election
+      '@k8sop/operator-core':
+        specifier: workspace:*
+        version: link:../operator-core
+      '@k8sop/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@k8sop/webhooks':
+        specifier: workspace:*
+        version: link:../webhooks
+    devDependencies:
+      '@k8sop/apiserver':
+        specifier: workspace:*
+        version: link:../apiserver
+      typebox:
+        specifier: 'catalog:'
+        version: 1.4.9
 
   packages/raft-core: {}
 
@@ -572,6 +699,25 @@ importers:
       undici:
         specifier: 'catalog:'
         version: 8.14.1
+
+  packages/webhooks:
+    dependencies:
+      '@k8sop/builders':
+        specifier: workspace:*
+        version: link:../builders
+      '@k8sop/certificates':
+        specifier: workspace:*
+        version: link:../certificates
+      '@k8sop/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      safe-stable-stringify:
+        specifier: 'catalog:'
+        version: 3.0.1
+    devDependencies:
+      typebox:
+        specifier: 'catalog:'
+        version: 1.4.9
 
   scripts:
     devDependencies:

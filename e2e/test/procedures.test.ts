@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { describe, expect, it, vi } from 'vitest';
 import { shopOperator } from '../../packages/cli/test/fixtures/shop-operator.ts';
-import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
 import { procedure } from '../harness/procedure.ts';
 import { adviceOf, UserProject } from '../harness/user-project.ts';
 

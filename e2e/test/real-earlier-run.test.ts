@@ -2,8 +2,8 @@
 import { ConfigMap, Container, Job } from '@k8sop/builders';
 import { Condition, Operator } from '@k8sop/operator';
 import { expect, it } from 'vitest';
-import { ApiClient } from '../../packages/operator/test/api-client.ts';
-import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const namespace = 'earlier-run';

@@ -9,8 +9,8 @@ import { releaseOf } from '../../packages/cli/src/commands/installation/installa
 import { explainPod } from '../../packages/cli/src/commands/installation/pods.ts';
 import { signal, stepsFor } from '../../packages/cli/test/deployer.ts';
 import { convertedDatabase, databaseOperator } from '../../packages/operator/test/fixtures/databases.ts';
-import { captureWarnings } from '../../packages/operator/test/process-warnings.ts';
-import type { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import { captureWarnings } from '../../packages/operator-core/test/process-warnings.ts';
+import type { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
 import { adviceOf, UserProject } from '../harness/user-project.ts';
 import { operatorName, WebhookSite } from '../harness/webhook-site.ts';
 import { clusterOf } from '../models/deploy/commands.ts';

@@ -12,8 +12,8 @@ import type { V1Secret } from '@k8sop/builders/k8s/core/v1';
 import { ConfigMap, Secret, Service } from '@k8sop/builders/kinds';
 import { type AnyKind, Condition, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/operator/test/api-client.ts';
-import { RunningOperator } from '../../packages/operator/test/running-operator.ts';
+import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const Thing: AnyKind = { apiVersion: 'example.com/v1', kind: 'Thing', plural: 'things', namespaced: true };

@@ -1,11 +1,11 @@
 /** Runs one history on an API server, and checks each request against the reference. */
 import { createHash } from 'node:crypto';
-import { ConfigMap, Deployment, Pod } from '@k8sop/builders/kinds';
 import type { KubeObject } from '@k8sop/builders';
+import { ConfigMap, Deployment, Pod } from '@k8sop/builders/kinds';
 import { noMetrics, silentLogger } from '@k8sop/runtime';
-import type { ReviewHandler } from '../../../packages/operator/src/webhooks/server/reviews.ts';
-import type { WebhookSpec } from '../../../packages/operator/src/webhooks/webhook-needs.ts';
-import type { Answer, ApiClient, Thing } from '../../../packages/operator/test/api-client.ts';
+import type { ReviewHandler } from '../../../packages/webhooks/src/server/reviews.ts';
+import type { WebhookSpec } from '../../../packages/webhooks/src/webhook-needs.ts';
+import type { Answer, ApiClient, Thing } from '../../../packages/apiserver/test/harness/api-client.ts';
 import { AdmissionCluster, type AdmissionServer, type Webhook } from './admission-cluster.ts';
 import type { Build } from './builds.ts';
 import { edits } from './edits.ts';

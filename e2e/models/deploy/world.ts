@@ -7,7 +7,7 @@ import {
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
 import { type Clock, HttpKubeClient, seededRandom, systemClock } from '@k8sop/runtime';
-import { injectCaBundle } from '../../../packages/operator/src/certificates/ca-bundle.ts';
+import { injectCaBundle } from '../../../packages/certificates/src/ca-bundle.ts';
 import { titleOf } from '../../../packages/cli/src/commands/installation/cluster.ts';
 import type { History } from './history.ts';
 import { electionOf, isConvertedBy, podsIn, type Stored } from './invariants.ts';

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { setTimeout as delay } from 'node:timers/promises';
 import { anyChange, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
-import { type ApiAccess, ApiClient } from '../../../packages/operator/test/api-client.ts';
-import { RunningOperator } from '../../../packages/operator/test/running-operator.ts';
+import { type ApiAccess, ApiClient } from '../../../packages/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../../packages/operator-core/test/running-operator.ts';
 import { omitEmptyLabels, serveOmitEmptyWebhook } from '../omit-empty-webhook.ts';
 import { crd, group, kinds, manager } from './kinds.ts';
 

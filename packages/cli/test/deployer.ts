@@ -9,7 +9,7 @@ import {
 } from '@k8sop/builders/kinds';
 import type { DeployOptions } from '@k8sop/operator';
 import { type HttpKubeClient, seededRandom, systemClock } from '@k8sop/runtime';
-import { injectCaBundle } from '../../operator/src/certificates/ca-bundle.ts';
+import { injectCaBundle } from '../../certificates/src/ca-bundle.ts';
 import type { Cluster } from '../src/commands/installation/cluster.ts';
 import { type Release, releaseOf } from '../src/commands/installation/installation.ts';
 import { checkedRollout } from '../src/commands/installation/preflight.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /** The command `k8sop-raft`: see `run-raft.ts`. */
-import { runRaft } from './run-raft.ts';
+import { runRaft } from '@k8sop/leader-election/command';
 
 process.exitCode = await runRaft(process.argv.slice(2), {
   out: (text) => process.stdout.write(text),

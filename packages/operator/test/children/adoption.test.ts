@@ -1,10 +1,9 @@
 /** What `ctx.apply` does with an object that exists and is not a child. */
 import { ConfigMap } from '@k8sop/builders';
 import type { KubeObject } from '@k8sop/operator';
+import { CapturedLog, paths, RunningOperator, TestCluster } from '@k8sop/operator-core/test-support';
 import { describe, expect, it } from 'vitest';
 import { after, applyPages, Event, freezeWatch, map, options, Site, site, sites, sitesPath } from './child-fixtures.ts';
-import { CapturedLog, RunningOperator } from '../running-operator.ts';
-import { paths, TestCluster } from '../test-cluster.ts';
 import { testOperator } from '../test-operator.ts';
 
 const other = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } };

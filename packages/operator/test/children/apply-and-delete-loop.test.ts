@@ -1,7 +1,7 @@
 /** The deletion of a child triggers a reconcile, so a handler that also applies that child would never rest. */
 import { ConfigMap, ServiceAccount } from '@k8sop/builders';
+import { CapturedLog, type Line } from '@k8sop/operator-core/test-support';
 import { expect, it } from 'vitest';
-import { CapturedLog, type Line } from '../running-operator.ts';
 import { after, applyPages, type Ctx, map, options, Site, site, sites } from './child-fixtures.ts';
 import { testOperator } from '../test-operator.ts';
 

@@ -1,9 +1,9 @@
 /** `ctx.delete` with `{ owned: true }` and `ctx.prune` delete children and nothing else. */
 import { ConfigMap, Service } from '@k8sop/builders';
 import { type KubeObject, Manager } from '@k8sop/operator';
+import { CapturedLog } from '@k8sop/operator-core/test-support';
 import { describe, expect, it } from 'vitest';
 import { after, applyPages, type Ctx, freezeWatch, map, options, site, sites } from './child-fixtures.ts';
-import { CapturedLog } from '../running-operator.ts';
 import { testOperator } from '../test-operator.ts';
 
 const pruning = sites(async (ctx) => {

@@ -9,10 +9,10 @@ import {
   Operator,
   Raw,
 } from '@k8sop/operator';
+import { ApiClient } from '@k8sop/operator-core/test-support';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
-import { ApiClient } from '../api-client.ts';
 import { Bundle, bundle, Gadget, manifestOf, specOf } from '../bundles.ts';
 import { freezeWatch } from './child-fixtures.ts';
 import { testOperator } from '../test-operator.ts';

@@ -1,11 +1,9 @@
 /** What happens to the children outside an owner's namespace when the owner is deleted, also across versions of the operator. */
 import { ConfigMap } from '@k8sop/builders';
 import { Action, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
+import { paths, RunningOperator, Tally, TestCluster, type Thing } from '@k8sop/operator-core/test-support';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { applyPages, freezeWatch, map, Site, site, sites, sitesPath } from './child-fixtures.ts';
-import { RunningOperator } from '../running-operator.ts';
-import { Tally } from '../tally.ts';
-import { paths, TestCluster, type Thing } from '../test-cluster.ts';
 
 const elsewhere = '/api/v1/namespaces/other/configmaps';
 const shop = `${sitesPath}/shop`;

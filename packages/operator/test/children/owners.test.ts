@@ -1,12 +1,17 @@
 /** The owner of a child, and whether it still exists: cases in which only the API server has the answer. */
 import { ClusterRole, ConfigMap, Job } from '@k8sop/builders';
 import { Action, type Context, customResource, type Handler, type KubeObject } from '@k8sop/operator';
+import {
+  CapturedLog,
+  paths,
+  RunningOperator,
+  TestCluster,
+  webApp,
+  WebApp,
+  webApps,
+} from '@k8sop/operator-core/test-support';
 import { Type } from 'typebox';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { webApp, WebApp } from '../fixtures/web-app.ts';
-import { CapturedLog, RunningOperator } from '../running-operator.ts';
-import { paths, TestCluster } from '../test-cluster.ts';
-import { webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 type Ctx = Context<typeof WebApp>;

@@ -3,13 +3,19 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConfigMap } from '@k8sop/builders';
 import { Action, LeaseElection, type Context, type Operator, Predicate } from '@k8sop/operator';
+import {
+  paths,
+  RunningOperator,
+  startWithWebApps,
+  Tally,
+  type TestCluster,
+  type Thing,
+  webApp,
+  WebApp,
+  webApps,
+} from '@k8sop/operator-core/test-support';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freezeWatch } from './child-fixtures.ts';
-import { webApp, WebApp } from '../fixtures/web-app.ts';
-import { RunningOperator } from '../running-operator.ts';
-import { Tally } from '../tally.ts';
-import { paths, type TestCluster, type Thing } from '../test-cluster.ts';
-import { startWithWebApps, webApps } from '../web-apps.ts';
 
 type Ctx = Context<typeof WebApp>;
 

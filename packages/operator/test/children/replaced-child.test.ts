@@ -1,10 +1,9 @@
 /** `kubectl replace` is a PUT that drops the owner reference and the labels of a child. */
 import { ConfigMap } from '@k8sop/builders';
 import { kindsIn, type KubeObject, Operator } from '@k8sop/operator';
+import { ApiClient, CapturedLog } from '@k8sop/operator-core/test-support';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
-import { ApiClient } from '../api-client.ts';
-import { CapturedLog } from '../running-operator.ts';
 import { after, applyPages, type Ctx, freezeWatch, map, options, Site, site, sites } from './child-fixtures.ts';
 import { testOperator } from '../test-operator.ts';
 

@@ -13,14 +13,19 @@ import {
 } from '@k8sop/builders';
 import { Event } from '@k8sop/builders/kinds';
 import { Action, type ApplyOptions, type Context, customResource, Operator } from '@k8sop/operator';
+import {
+  CapturedLog,
+  paths,
+  RunningOperator,
+  startWithWebApps,
+  Tally,
+  type Thing,
+  webApp,
+  webApps,
+} from '@k8sop/operator-core/test-support';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
-import { webApp } from '../fixtures/web-app.ts';
-import { CapturedLog, RunningOperator } from '../running-operator.ts';
-import { Tally } from '../tally.ts';
-import { paths, type Thing } from '../test-cluster.ts';
-import { startWithWebApps, webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 const Task = customResource({

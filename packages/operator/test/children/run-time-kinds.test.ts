@@ -1,11 +1,10 @@
 /** `kindsIn`, `ctx.kindOf` and `watch`. The runtime's model covers crashes, and compares them with kinds that are declared by name. */
 import { ConfigMap, CustomResourceDefinition, kindOf, Namespace, Role, Secret } from '@k8sop/builders/kinds';
 import { type AnyKind, type HandlerContext, kindsIn, type KubeObject, Operator } from '@k8sop/operator';
+import { ApiClient } from '@k8sop/operator-core/test-support';
+import { runOperator, startTestCluster } from '@k8sop/operator-tools/test-support';
 import { type OperatorTest, planUpdate } from '@k8sop/operator/testing';
 import { describe, expect, it, vi } from 'vitest';
-import { startTestCluster } from '../../src/testing/test-cluster.ts';
-import { runOperator } from '../../src/testing/test-operator.ts';
-import { ApiClient } from '../api-client.ts';
 import { Bundle, bundle, bundleOperator, Gadget, inventoryName, manifestOf, specOf, unsorted } from '../bundles.ts';
 import { freezeWatch } from './child-fixtures.ts';
 import { testOperator } from '../test-operator.ts';

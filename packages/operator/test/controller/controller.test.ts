@@ -13,13 +13,20 @@ import {
   RequeueError,
   TerminalError,
 } from '@k8sop/operator';
+import {
+  paths,
+  RunningOperator,
+  startWithWebApps,
+  Tally,
+  type TestCluster,
+  type Thing,
+  webApp,
+  WebApp,
+  type WebAppObject,
+  webApps,
+} from '@k8sop/operator-core/test-support';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp, WebApp, type WebAppObject } from '../fixtures/web-app.ts';
-import { RunningOperator } from '../running-operator.ts';
-import { Tally } from '../tally.ts';
-import { paths, type TestCluster, type Thing } from '../test-cluster.ts';
-import { startWithWebApps, webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 type Ctx = Context<typeof WebApp>;

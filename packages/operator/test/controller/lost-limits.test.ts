@@ -24,10 +24,10 @@ import {
   strict,
   Type,
 } from '@k8sop/operator';
+import { CapturedLog } from '@k8sop/operator-core/test-support';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { captureWarnings } from '../../../builders/test/process-warnings.ts';
-import { CapturedLog } from '../running-operator.ts';
 import { testOperator } from '../test-operator.ts';
 
 const missing = undefined as never;

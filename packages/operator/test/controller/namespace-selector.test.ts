@@ -1,10 +1,8 @@
 import { ConfigMap, Namespace, Service } from '@k8sop/builders';
 import { customResource, Operator } from '@k8sop/operator';
+import { RunningOperator, startWithWebApps, WebApp, webApps } from '@k8sop/operator-core/test-support';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
-import { WebApp } from '../fixtures/web-app.ts';
-import { RunningOperator } from '../running-operator.ts';
-import { startWithWebApps, webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 const options = { within: '30s', rights: 'manifests' } as const;

@@ -12,9 +12,8 @@ import {
   Predicate,
   Type,
 } from '@k8sop/operator';
+import { CapturedLog, captureWarnings } from '@k8sop/operator-core/test-support';
 import { describe, expect, it, vi } from 'vitest';
-import { captureWarnings } from '../process-warnings.ts';
-import { CapturedLog } from '../running-operator.ts';
 import { testOperator } from '../test-operator.ts';
 
 const text = Type.Optional(Type.String());

@@ -3,13 +3,17 @@ import { ConfigMap, Container, Deployment, Job, Service } from '@k8sop/builders'
 import type { V1Condition } from '@k8sop/builders/k8s/meta/v1';
 import { Pod } from '@k8sop/builders/kinds';
 import { Action, Condition, Conditions, customResource, LeaseElection, Operator, Predicate } from '@k8sop/operator';
+import {
+  CapturedLog,
+  paths,
+  RunningOperator,
+  startWithWebApps,
+  WebApp,
+  webApps,
+} from '@k8sop/operator-core/test-support';
 import { PrometheusMetrics } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
-import { WebApp } from '../fixtures/web-app.ts';
-import { CapturedLog, RunningOperator } from '../running-operator.ts';
-import { paths } from '../test-cluster.ts';
-import { startWithWebApps, webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 const names = { group: 'example.com', version: 'v1', spec: Type.Object({ image: Type.String() }) } as const;

@@ -1,11 +1,10 @@
 /** What follows when a reconcile writes to the object that it reconciles. */
-import { Condition, Conditions, customResource, type HandlerContext, Operator } from '@k8sop/operator';
-import { Deployment } from '@k8sop/builders/kinds';
 import { Container, Deployment as DeploymentBuilder } from '@k8sop/builders';
+import { Deployment } from '@k8sop/builders/kinds';
+import { Condition, Conditions, customResource, type HandlerContext, Operator } from '@k8sop/operator';
+import { paths, RunningOperator, TestCluster } from '@k8sop/operator-core/test-support';
 import { Type } from 'typebox';
 import { expect, it, vi } from 'vitest';
-import { RunningOperator } from '../running-operator.ts';
-import { paths, TestCluster } from '../test-cluster.ts';
 import { testOperator } from '../test-operator.ts';
 
 const Backup = customResource({

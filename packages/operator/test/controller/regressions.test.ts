@@ -1,15 +1,22 @@
 /** One test per defect of an earlier framework, each against the embedded API server over HTTPS. */
 import { ClusterRole, ConfigMap, Container, Deployment, PolicyRule, Service } from '@k8sop/builders';
 import { Action, Condition, type Context, customResource, Manager, Operator, RuntimeError } from '@k8sop/operator';
+import {
+  paths,
+  RunningOperator,
+  startWithWebApps,
+  Tally,
+  type TestCluster,
+  type Thing,
+  webApp,
+  WebApp,
+  type WebAppObject,
+  webApps,
+} from '@k8sop/operator-core/test-support';
 import { type Leadership, type LeadershipGate, unelectedLeadership } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp, WebApp, type WebAppObject } from '../fixtures/web-app.ts';
-import { RunningOperator } from '../running-operator.ts';
-import { Tally } from '../tally.ts';
-import { paths, type TestCluster, type Thing } from '../test-cluster.ts';
-import { startWithWebApps, webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 type Ctx = Context<typeof WebApp>;

@@ -4,13 +4,19 @@
  */
 import { ClusterRole, ConfigMap } from '@k8sop/builders';
 import { Action, type Context, customResource, type KubeObject, Operator, Predicate } from '@k8sop/operator';
+import {
+  paths,
+  RunningOperator,
+  startWithWebApps,
+  Tally,
+  type TestCluster,
+  webApp,
+  WebApp,
+  type WebAppObject,
+  webApps,
+} from '@k8sop/operator-core/test-support';
 import { Type } from 'typebox';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp, WebApp, type WebAppObject } from '../fixtures/web-app.ts';
-import { RunningOperator } from '../running-operator.ts';
-import { Tally } from '../tally.ts';
-import { paths, type TestCluster } from '../test-cluster.ts';
-import { startWithWebApps, webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 type Ctx = Context<typeof WebApp>;

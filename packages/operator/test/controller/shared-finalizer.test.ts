@@ -1,8 +1,8 @@
 import { ConfigMap } from '@k8sop/builders';
 import { customResource, Operator, Predicate, Type } from '@k8sop/operator';
+import { CapturedLog } from '@k8sop/operator-core/test-support';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { describe, expect, it } from 'vitest';
-import { CapturedLog } from '../running-operator.ts';
 import { testOperator } from '../test-operator.ts';
 
 const spec = Type.Object({ zone: Type.String() });

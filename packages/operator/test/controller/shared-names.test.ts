@@ -1,7 +1,7 @@
 import { Container, Deployment, Job, Service } from '@k8sop/builders';
 import { customResource, Operator, Type } from '@k8sop/operator';
+import { CapturedLog } from '@k8sop/operator-core/test-support';
 import { expect, it } from 'vitest';
-import { CapturedLog } from '../running-operator.ts';
 import { testOperator } from '../test-operator.ts';
 
 const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });

@@ -1,9 +1,9 @@
 /** Invariant `quiet-at-rest`, for a status whose map becomes empty, also where the entry of its content patch cannot be removed. */
 import { anyChange, Condition, Conditions, customResource, Operator } from '@k8sop/operator';
+import { ApiClient } from '@k8sop/operator-core/test-support';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
-import { ApiClient } from '../api-client.ts';
 import { testOperator } from '../test-operator.ts';
 
 const { Optional } = Type;

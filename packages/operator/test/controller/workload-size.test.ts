@@ -1,7 +1,7 @@
 import { Container, Deployment, StatefulSet } from '@k8sop/builders';
 import { Condition, Conditions, customResource, type HandlerContext, Operator, Type } from '@k8sop/operator';
+import { captureWarnings } from '@k8sop/operator-core/test-support';
 import { describe, expect, it } from 'vitest';
-import { captureWarnings } from '../process-warnings.ts';
 import { testOperator } from '../test-operator.ts';
 
 const App = customResource({

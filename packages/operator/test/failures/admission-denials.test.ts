@@ -5,11 +5,9 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { ConfigMap, Container, Job } from '@k8sop/builders';
 import type { KubeObject } from '@k8sop/operator';
+import { CapturedLog, webApp, WebApp, webApps } from '@k8sop/operator-core/test-support';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
-import { webApp, WebApp } from '../fixtures/web-app.ts';
-import { CapturedLog } from '../running-operator.ts';
-import { webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 const operator = webApps(async (ctx) => {

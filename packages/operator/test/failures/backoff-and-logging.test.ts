@@ -1,13 +1,19 @@
 /** Backoff and log volume of an operator when the cluster rejects or reverts its writes. */
 import { ConfigMap, CustomResourceDefinition, Namespace } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, Operator, Predicate } from '@k8sop/operator';
+import {
+  CapturedLog,
+  type Line,
+  paths,
+  RunningOperator,
+  Tally,
+  TestCluster,
+  webApp,
+  WebApp,
+  webApps,
+} from '@k8sop/operator-core/test-support';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
-import { webApp, WebApp } from '../fixtures/web-app.ts';
-import { CapturedLog, type Line, RunningOperator } from '../running-operator.ts';
-import { Tally } from '../tally.ts';
-import { paths, TestCluster } from '../test-cluster.ts';
-import { webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 const isProblem = ({ level }: Line): boolean => level === 'warn' || level === 'error';

@@ -1,10 +1,10 @@
 /** A failing reconcile shows on its object, in a condition and in events. */
+import { randomUUID } from 'node:crypto';
 import { Event } from '@k8sop/builders/kinds';
 import { Action, Condition, Conditions, type Context, customResource, Operator, TerminalError } from '@k8sop/operator';
-import { randomUUID } from 'node:crypto';
+import { CapturedLog } from '@k8sop/operator-core/test-support';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
-import { CapturedLog } from '../running-operator.ts';
 import { testOperator } from '../test-operator.ts';
 
 const identity = { group: 'example.com', version: 'v1', kind: 'Site' } as const;

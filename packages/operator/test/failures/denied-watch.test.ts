@@ -1,10 +1,8 @@
 /** What an operator reports while RBAC forbids one of its watches. */
 import { ConfigMap } from '@k8sop/builders';
 import { Operator } from '@k8sop/operator';
+import { CapturedLog, paths, RunningOperator, TestCluster, WebApp } from '@k8sop/operator-core/test-support';
 import { expect, it, vi } from 'vitest';
-import { WebApp } from '../fixtures/web-app.ts';
-import { CapturedLog, RunningOperator } from '../running-operator.ts';
-import { paths, TestCluster } from '../test-cluster.ts';
 import { testOperator } from '../test-operator.ts';
 
 const forbidden = 'watch is forbidden; retrying';

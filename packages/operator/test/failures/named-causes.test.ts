@@ -2,9 +2,8 @@
 import { ConfigMap, Container } from '@k8sop/builders';
 import { Event } from '@k8sop/builders/kinds';
 import { Condition, type HandlerContext, kindsIn } from '@k8sop/operator';
+import { WebApp, webApps } from '@k8sop/operator-core/test-support';
 import { expect, it } from 'vitest';
-import { WebApp } from '../fixtures/web-app.ts';
-import { webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 type Ctx = HandlerContext<typeof WebApp>;

@@ -6,10 +6,10 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { corruptLog } from '@k8sop/leader-election/test-support';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeArguments } from '../../../../e2e/harness/package-sources.ts';
 import { freePorts } from '../../../raft-grpc/test/free-ports.ts';
-import { corruptLog } from './corrupt-log.ts';
 
 const argumentsFor = (program: string): string[] => [
   ...nodeArguments,

@@ -1,14 +1,13 @@
 /** `certificates: 'managed'`: the manifests, and the peers' Secret. `e2e/test/raft` runs replicas with them. */
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
+import { CertificateKeeper, renew, secretDataOf } from '@k8sop/certificates';
 import { RaftConfig, TlsConfig } from '@k8sop/operator';
+import { TestCluster } from '@k8sop/operator-core/test-support';
 import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock } from '@k8sop/runtime';
 import { ManualClock } from '@k8sop/runtime/testing';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { CertificateKeeper } from '../../src/certificates/certificate-keeper.ts';
-import { renew, secretDataOf } from '../../src/certificates/renewal.ts';
 import { databaseOperator, DatabaseV2 } from '../fixtures/databases.ts';
-import { TestCluster } from '../test-cluster.ts';
 
 const raft = new RaftConfig('db').serviceName('peers');
 const managed = raft.certificates('managed');

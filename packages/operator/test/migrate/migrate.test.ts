@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigMap } from '@k8sop/builders';
 import { Operator } from '@k8sop/operator';
+import { ApiClient } from '@k8sop/operator-core/test-support';
 import { migrate } from '@k8sop/operator/migrate';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import { ApiClient } from '../api-client.ts';
 import { convertedDatabase, databaseOperator, DatabaseV2 } from '../fixtures/databases.ts';
 import { testOperator } from '../test-operator.ts';
 

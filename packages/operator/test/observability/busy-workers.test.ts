@@ -1,11 +1,8 @@
 /** The warning about objects that wait while every worker is busy. */
+import { CapturedLog, WebApp, webApps } from '@k8sop/operator-core/test-support';
+import { runOperator, startTestCluster } from '@k8sop/operator-tools/test-support';
 import { Registry } from 'prom-client';
 import { expect, it } from 'vitest';
-import { startTestCluster } from '../../src/testing/test-cluster.ts';
-import { runOperator } from '../../src/testing/test-operator.ts';
-import { WebApp } from '../fixtures/web-app.ts';
-import { CapturedLog } from '../running-operator.ts';
-import { webApps } from '../web-apps.ts';
 
 it('names the oldest reconciles and the number of waiting objects', async () => {
   const log = new CapturedLog();

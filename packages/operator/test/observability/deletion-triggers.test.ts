@@ -1,9 +1,9 @@
 /** How the log words the deletion of an owned or watched object. */
 import { ConfigMap } from '@k8sop/builders';
 import { kindsIn, Operator } from '@k8sop/operator';
+import { CapturedLog } from '@k8sop/operator-core/test-support';
 import { expect, it } from 'vitest';
 import { map, Site, site } from '../children/child-fixtures.ts';
-import { CapturedLog } from '../running-operator.ts';
 import { testOperator } from '../test-operator.ts';
 
 const bare = new Operator(Site).adoptExisting(false).reconcile(async (ctx) => {

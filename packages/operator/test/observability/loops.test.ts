@@ -2,11 +2,9 @@
 import { ConfigMap, Container, Deployment } from '@k8sop/builders';
 import { Event } from '@k8sop/builders/kinds';
 import type { HandlerContext } from '@k8sop/operator';
+import { CapturedLog, WebApp, webApps } from '@k8sop/operator-core/test-support';
 import { type OperatorTest, planUpdate } from '@k8sop/operator/testing';
 import { describe, expect, it } from 'vitest';
-import { WebApp } from '../fixtures/web-app.ts';
-import { CapturedLog } from '../running-operator.ts';
-import { webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 type Ctx = HandlerContext<typeof WebApp>;

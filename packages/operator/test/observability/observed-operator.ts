@@ -1,10 +1,9 @@
 /** An operator under test whose log is captured, for tests of the lines that its reconciles leave. */
 import { tracingChannel } from 'node:diagnostics_channel';
 import type { ReconcileReport } from '@k8sop/operator';
+import { CapturedLog, type Line, type webApps } from '@k8sop/operator-core/test-support';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { onTestFinished } from 'vitest';
-import { CapturedLog, type Line } from '../running-operator.ts';
-import type { webApps } from '../web-apps.ts';
 import { testOperator } from '../test-operator.ts';
 
 export interface Observed extends OperatorTest {

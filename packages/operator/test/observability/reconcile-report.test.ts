@@ -1,11 +1,10 @@
 /** The report of a reconcile, as the log, the tracing channel and a test's timeout show it. */
 import { ConfigMap, Container, Deployment, Secret } from '@k8sop/builders';
 import { Condition, type Handler, type HandlerContext } from '@k8sop/operator';
+import { WebApp, webApps } from '@k8sop/operator-core/test-support';
 import { seededRandom } from '@k8sop/runtime';
 import { Registry } from 'prom-client';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { WebApp } from '../fixtures/web-app.ts';
-import { webApps } from '../web-apps.ts';
 import { observed, reportsOnChannel } from './observed-operator.ts';
 import { testOperator } from '../test-operator.ts';
 

@@ -1,10 +1,9 @@
 /** Deletions, evictions, patches and scales in the log. Invariant `true-report`. */
 import { Container, DaemonSet, Deployment, PersistentVolumeClaim, Pod } from '@k8sop/builders';
 import type { HandlerContext } from '@k8sop/operator';
+import { WebApp, webApps } from '@k8sop/operator-core/test-support';
 import { seededRandom } from '@k8sop/runtime';
 import { describe, expect, it } from 'vitest';
-import { WebApp } from '../fixtures/web-app.ts';
-import { webApps } from '../web-apps.ts';
 import { type Observed, observed, reportsOnChannel } from './observed-operator.ts';
 
 type Ctx = HandlerContext<typeof WebApp>;

@@ -9,10 +9,10 @@ import {
   Operator,
   Type,
 } from '@k8sop/operator';
+import { captureWarnings } from '@k8sop/operator-core/test-support';
 import type { CachedObjects } from '@k8sop/runtime';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { captureWarnings } from '../process-warnings.ts';
 import { testOperator } from '../test-operator.ts';
 
 const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });

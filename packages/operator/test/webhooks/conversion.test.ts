@@ -3,12 +3,10 @@ import { randomUUID } from 'node:crypto';
 import { customResource, JobTemplate, Quantity } from '@k8sop/operator';
 import { checkConversions } from '@k8sop/operator/testing';
 import type { DefinedKind } from '@k8sop/runtime/internal';
+import { conversionFailureOf } from '@k8sop/webhooks';
+import { Converter, refreshRemainders, type VersionedObject, withRemainder } from '@k8sop/webhooks/tools';
 import { type TSchema, Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
-import { refreshRemainders } from '../../src/webhooks/admission/conversion-guard.ts';
-import { conversionFailureOf } from '../../src/webhooks/conversion-annotations.ts';
-import { Converter, type VersionedObject } from '../../src/webhooks/conversion/converter.ts';
-import { withRemainder } from '../../src/webhooks/conversion/whole-object.ts';
 import { convertedDatabase } from '../fixtures/databases.ts';
 import { kindOf } from '../../../../e2e/models/versions/releases.ts';
 

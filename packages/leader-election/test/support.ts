@@ -1,0 +1,13 @@
+/** Entry `@k8sop/leader-election/test-support`: groups of nodes, and private names, for the tests of the packages above. */
+export { MembershipConfigMap } from '../src/raft/bootstrap/membership-config-map.ts';
+export { raftReadiness, startHoldMs } from '../src/raft/main-thread/raft-readiness.ts';
+export { managerWarnings, startupWarnings } from '../src/raft/main-thread/startup-warnings.ts';
+export type { ReplicaSet } from '../src/raft/main-thread/wanted-replicas.ts';
+export type { NodeReport } from '../src/raft/protocol/node-report.ts';
+export { listedIds } from '../src/raft/protocol/raft-settings.ts';
+export type { NodeView } from '../src/raft/protocol/raft-thread-protocol.ts';
+export { staticDiscovery } from '../src/raft/protocol/static-discovery.ts';
+export { corruptLog } from './raft/corrupt-log.ts';
+export { NodeGroup } from './raft/node-group.ts';
+export { readStatefulSet, type StatefulSetObject } from './raft/read-stateful-set.ts';
+export { nextStep, type PodState, type SetState, type Step } from './raft/stateful-set-rules.ts';

@@ -1,0 +1,138 @@
+/**
+ * Several operators in one process: one client, cache, gate, probe server and metrics registry.
+ */
+
+import type { Manifests } from '@k8sop/builders';
+import { interceptedRun } from '@k8sop/builders/run-interception';
+import type { Election } from '@k8sop/leader-election';
+import {
+  type AnyKind,
+  type Duration,
+  type LeadershipGate,
+  type KubeConfigLike,
+  type Logger,
+  type ManagedController,
+  parseDuration,
+  RuntimeError,
+} from '@k8sop/runtime';
+import { noteCalls, noteUse, trackingCalls } from './discarded-calls.ts';
+import type { DeployOptions } from './manifests/deploy-options.ts';
+import type { Operator } from './operator.ts';
+import {
+  completeSpec,
+  type DeployedSpec,
+  keepParts,
+  type ManagerSettings,
+  type MetricsRegistry,
+  type ProbeOptions,
+  processCallsOf,
+  type RunOptions,
+  settingsOf,
+} from './operator-settings.ts';
+import { runControllers } from './run-controllers.ts';
+
+/** Options of `manager.add()`. */
+export interface AddOptions {
+  /** All replicas run it, unfenced. @default false: only the leader */
+  readonly everywhere?: boolean;
+}
+
+/** Accepts an item of an array of operators, from whose union of kinds TypeScript infers only one. */
+// oxlint-disable-next-line typescript/no-explicit-any
+type OperatorOfAnyKind = Operator<any, never>;
+
+/** Immutable: each call returns a new manager, and nothing happens before `run()`. */
+export class Manager {
+  /** `k8sop-manifests check` reports the discarded calls of a class with this mark. Never present at run time. */
+  declare protected readonly '~immutable': true;
+  readonly #settings: ManagerSettings;
+  readonly #controllers: readonly ManagedController[];
+
+  /** Describes a manager. `controllers` is for the class itself. */
+  constructor(settings: ManagerSettings, controllers: readonly ManagedController[] = []) {
+    this.#settings = trackingCalls(settings);
+    this.#controllers = controllers;
+    keepParts(this, { controllers, settings: this.#settings });
+  }
+
+  /**
+   * Adds a controller. Its process settings, such as its election, probes and logger, are ignored with a warning: set them on the manager.
+   * @throws RuntimeError `OPTION_INVALID` when a controller of that name is there already.
+   */
+  add<K extends AnyKind>(
+    operator: Operator<K, never> | OperatorOfAnyKind,
+    { everywhere = false }: AddOptions = {},
+  ): Manager {
+    const settings = settingsOf(operator);
+    const spec: DeployedSpec = { ...completeSpec(settings), ignoredCalls: processCallsOf(settings) };
+    if (this.#controllers.some((present) => present.spec.name === spec.name)) {
+      throw new RuntimeError(
+        'OPTION_INVALID',
+        `manager ${this.#settings.name}: ${spec.name} is added twice; give each controller of one kind its own name with .named()`,
+      );
+    }
+    noteUse({ ...spec, ...settings.process });
+    return new Manager(this.#settings, [...this.#controllers, { spec, everywhere }]);
+  }
+
+  /** Only the elected replica reconciles. @default no election: this process always leads */
+  withLeaderElection(by: Election | LeadershipGate): Manager {
+    return this.#with({ election: by });
+  }
+
+  /** The probe server, or false for none. `K8SOP_PROBE_PORT` wins over `port`. @default port 8081 */
+  probes(options: ProbeOptions | false): Manager {
+    return this.#with({ probes: options });
+  }
+
+  /** Where log lines go. Wrap a pino logger in `pinoLogger()`: a raw one loses each field, because it expects them before the message. @default JSON lines on stdout */
+  logger(logger: Logger): Manager {
+    return this.#with({ logger });
+  }
+
+  /** The prom-client registry that `/metrics` serves, which may hold series of your own. @default a new one for each `run()` */
+  metrics(registry: MetricsRegistry): Manager {
+    return this.#with({ metrics: registry });
+  }
+
+  /**
+   * How long reconciles in progress may continue after SIGTERM before `ctx.signal` aborts them. The process exits at most 20 s after
+   * that, and `manifests()` sets the pod's termination grace period to match. @default '5s'
+   */
+  drainTimeout(limit: Duration): Manager {
+    return this.#with({ drainTimeoutMs: parseDuration(limit, '.drainTimeout()') });
+  }
+
+  /**
+   * How long one attempt of a write may take before its outcome counts as unknown. Slow admission webhooks need time.
+   * @default '34s', after which the API server itself gives up
+   */
+  writeTimeout(limit: Duration): Manager {
+    return this.#with({ writeTimeoutMs: parseDuration(limit, '.writeTimeout()') });
+  }
+
+  /** As {@link Operator.manifests}, for all operators of this manager in one process; its name is the default name. */
+  async manifests(options: DeployOptions = {}): Promise<Manifests> {
+    const { operatorManifests } = await import('./manifests/operator-manifests.ts');
+    const specs = this.#controllers.map(({ spec }): DeployedSpec => spec);
+    for (const { name, ignoredCalls = [] } of specs) {
+      if (ignoredCalls.length === 0) continue;
+      options.onWarning?.(`the Manager ignores ${ignoredCalls.join(', ')} of ${name}; configure the Manager instead`);
+    }
+    return operatorManifests(specs, this.#settings, { ...options, name: options.name ?? this.#settings.name });
+  }
+
+  /**
+   * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves.
+   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; a failing reconcile never stops the manager.
+   */
+  async run(options: RunOptions<string | KubeConfigLike> = {}): Promise<void> {
+    await (interceptedRun(this) ?? runControllers(this.#controllers, this.#settings, options));
+  }
+
+  #with(change: Partial<ManagerSettings>): Manager {
+    const settings = { ...this.#settings, ...change };
+    noteCalls(this.#settings, settings);
+    return new Manager(settings, this.#controllers);
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * Everything that `kubectl apply` needs to run an operator, derived from the operator itself: CRDs, RBAC, the service account and
+ * the workload. A running operator never loads this module.
+ */
+import {
+  ClusterRoleBinding,
+  type KubeObject,
+  type Manifests,
+  manifests,
+  type ManifestsInput,
+  Namespace,
+  Role,
+  RoleBinding,
+  ServiceAccount,
+} from '@k8sop/builders';
+import { kindOf } from '@k8sop/builders/kinds';
+import { needsOf } from '@k8sop/leader-election';
+import { contributorOf } from '@k8sop/leader-election/tools';
+import { controllerName, RuntimeError } from '@k8sop/runtime';
+import { definedKinds } from '@k8sop/runtime/internal';
+import { hasWebhooks } from '@k8sop/webhooks';
+import { webhookContributor } from '@k8sop/webhooks/tools';
+import type { DeployedSpec, ProcessSettings } from '../operator-settings.ts';
+import { impliesLease, reconciles } from '../operator-spec.ts';
+import { contributionsTo, rbacOf } from './contributions.ts';
+import { type DeployOptions, defaultName, resolveDeployment } from './deploy-options.ts';
+import { groupWarnings } from './group-warnings.ts';
+import { monitoringOf } from './monitoring.ts';
+import { rolesOf } from './rbac.ts';
+import { withRecommendedLabels } from './recommended-labels.ts';
+import { withScopeAnnotations } from './scope-annotations.ts';
+import { workloadOf } from './workload.ts';
+import { warnOfDiscardedCalls } from '../discarded-calls.ts';
+import { checkLimits } from '../operator-limits.ts';
+
+export function operatorManifests(
+  specs: readonly DeployedSpec[],
+  settings: ProcessSettings,
+  options: DeployOptions,
+): Manifests {
+  const [first] = specs;
+  if (first === undefined) {
+    throw new RuntimeError('OPTION_INVALID', `manager ${options.name} has nothing to deploy; call .add(operator)`);
+  }
+  warnOfDiscardedCalls(specs, settings);
+  checkLimits(specs);
+  const hasImpliedLease = impliesLease(specs, settings.election);
+  const election = contributorOf(
+    hasImpliedLease
+      ? { by: 'lease', name: options.name ?? defaultName(first), namespace: undefined }
+      : needsOf(settings.election),
+  );
+  const others = hasWebhooks(specs) ? [webhookContributor(specs, options.webhookPort)] : [];
+  const deployment = resolveDeployment(options, first, election, others, settings, specs.some(reconciles));
+  const { name, namespace } = deployment;
+  if (hasImpliedLease) options.onWarning?.(impliedLease(name, namespace));
+  for (const crd of missingCrds(specs)) options.onWarning?.(missingCrd(crd));
+  for (const warning of specs.flatMap(groupWarnings)) options.onWarning?.(warning);
+  const contributions = contributionsTo(deployment, election, others);
+  const podSecurity = deployment.hostNetwork ? 'privileged' : 'restricted';
+  const account = new ServiceAccount(name).namespace(namespace).annotations(options.serviceAccountAnnotations ?? {});
+  const roles = rolesOf(specs, name);
+  const generated = manifests(
+    ...(deployment.ownNamespace ? [new Namespace(namespace).podSecurity(podSecurity)] : []),
+    ...crdsOf(specs),
+    account,
+    roles,
+    roles.map((role) =>
+      role instanceof Role
+        ? new RoleBinding(name, role).namespace(role.toJSON().metadata.namespace).serviceAccount(account, namespace)
+        : new ClusterRoleBinding(name, role).serviceAccount(account, namespace),
+    ),
+    contributions.all.map((contribution) => rbacOf(contribution, deployment, account)),
+    deployment.monitoring ? monitoringOf(deployment, contributions) : [],
+    workloadOf(deployment, contributions, account),
+  );
+  const added = manifests(contributions.all.map(({ objects = [] }) => objects));
+  const isKept = ({ kind, metadata }: KubeObject): boolean =>
+    !added.objects.some((other) => other.kind === kind && other.metadata.name === metadata.name);
+  const bundle = manifests(withScopeAnnotations(generated, specs).objects.filter(isKept), added);
+  return withRecommendedLabels(bundle, deployment);
+}
+
+/** Kubernetes scales the old ReplicaSet to two pods before it starts the update, and pods without an election ignore the Lease. */
+function impliedLease(name: string, namespace: string): string {
+  return `webhooks add a Lease and a second replica. If ${name} is deployed without leader election, old and new pods would reconcile concurrently, so run this first:
+  kubectl delete deployment ${name} --namespace ${namespace} --cascade=foreground
+Then call .withLeaderElection(new LeaseElection('${name}')), which keeps this Lease and removes this warning.`;
+}
+
+function missingCrd(name: string): string {
+  return `the manifests lack the CRD ${name}; unless another program installs it, generate the kind with k8sop-manifests types --own`;
+}
+
+/** The names of the CRDs that the operator needs in order to reconcile, and does not install. */
+function missingCrds(specs: readonly DeployedSpec[]): ReadonlySet<string> {
+  const own = definedKinds(specs).map((kind) => controllerName(kind));
+  const custom = specs.filter((spec) => reconciles(spec) && kindOf(spec.kind.apiVersion, spec.kind.kind) === undefined);
+  return new Set(custom.map(({ kind }) => controllerName(kind)).filter((name) => !own.includes(name)));
+}
+
+/** The CRDs that the kinds carry, each once. */
+function crdsOf(specs: readonly DeployedSpec[]): readonly ManifestsInput[] {
+  const byName = new Map(definedKinds(specs).map((kind) => [controllerName(kind), kind.crd()]));
+  return [...byName.values()] as unknown as ManifestsInput[];
+}

@@ -1,0 +1,164 @@
+/** The calls that should narrow what an operator watches or may do. They are judged when it starts, and when its manifests are made. */
+import { type Limit, type LostLimit, reportLostLimits } from '@k8sop/builders/internal';
+import { isDnsLabel, parseLabelRequirements } from '@k8sop/builders/syntax';
+import { type ControllerSpec, RuntimeError } from '@k8sop/runtime';
+import { isSameKind } from '@k8sop/runtime/internal';
+import { hasOwnAdmission } from '@k8sop/webhooks';
+import { type OperatorSpec, reconciles } from './operator-spec.ts';
+
+export type OperatorLimit = Limit<ControllerSpec>;
+
+export interface LimitedSpec extends ControllerSpec {
+  readonly limits?: readonly OperatorLimit[];
+}
+
+/** For a limit that no later call can repair. */
+const always = (): boolean => true;
+
+/** @throws RuntimeError `OPTION_INVALID` after `strict()` */
+export function checkLimits(specs: readonly LimitedSpec[]): void {
+  for (const spec of specs) {
+    const lost = (spec.limits ?? []).filter((limit) => limit.isLost(spec, spec));
+    reportLostLimits(spec.name, [...lost, ...unselectedWebhooks(spec, specs)], (message) => {
+      throw new RuntimeError('OPTION_INVALID', `${spec.name}: ${message}`);
+    });
+  }
+}
+
+/** Webhooks often see more than a controller on purpose: one sets the selector's label, or validates for all controllers of its kind. */
+function unselectedWebhooks(spec: OperatorSpec, all: readonly OperatorSpec[]): readonly LostLimit[] {
+  if (selectsAll(spec)) return [];
+  const withHandlers = all.filter(
+    (one) => isSameKind(one.kind, spec.kind) && hasOwnAdmission(one) && mayShareNamespace(one, spec),
+  );
+  if (hasOwnAdmission(spec) && withHandlers.length > 1) return [sharedHandlers];
+  const limitsOthers =
+    reconciles(spec) || (!hasOwnAdmission(spec) && (spec.validators ?? spec.defaulters) !== undefined);
+  return !limitsOthers && spec.rules?.some(({ labels }) => labels === undefined) ? [ruleWithoutLabels] : [];
+}
+
+function mayShareNamespace({ namespaces: a }: OperatorSpec, { namespaces: b }: OperatorSpec): boolean {
+  return a.length === 0 || b.length === 0 || a.some((name) => b.includes(name));
+}
+
+const sharedHandlers: LostLimit = {
+  problem:
+    '.selector() does not limit .validate(fn) and .defaults(fn), so they also get the objects of the other controllers of this kind',
+  remedy:
+    'To limit them, use .validate(kind, …) or .mutate(kind, …) with the option labels; to cover all objects, give all handlers to one controller',
+  whenStrict: 'warning',
+};
+
+const ruleWithoutLabels: LostLimit = {
+  problem:
+    '.selector() does not limit .validate(kind, …) and .mutate(kind, …), so they also get the objects that it excludes',
+  remedy:
+    'To limit a rule, give it the option labels, and check fields in its handler; to cover all objects, omit .selector()',
+  whenStrict: 'warning',
+};
+
+export function namespaceLimits(names: readonly unknown[]): readonly OperatorLimit[] {
+  const remedy = 'Pass one name per argument. To watch nothing, do not run the operator; to watch all, omit the call';
+  const noName: OperatorLimit = {
+    problem: '.namespaces() got no name, so the operator acts in all namespaces',
+    remedy,
+    isLost: ({ namespaces, namespaceSelector }) => namespaces.length === 0 && namespaceSelector === undefined,
+  };
+  if (names.length === 0) return [noName];
+  return names
+    .filter((name) => typeof name !== 'string' || !isDnsLabel(name))
+    .map((name) => ({
+      problem: name
+        ? '.namespaces() got a value that is no name of a namespace, so the operator reconciles nothing there'
+        : '.namespaces() got an empty value, as from an unset variable, so the operator watches all namespaces or none',
+      detail: JSON.stringify(name) ?? 'undefined',
+      remedy,
+      isLost: always,
+    }));
+}
+
+export function selectorLimits(labels: string | undefined): readonly OperatorLimit[] {
+  const noSelector: OperatorLimit = {
+    problem: '.selector() got no selector, so the operator reconciles every object of its kind',
+    remedy: 'To reconcile nothing, do not run the operator; to reconcile all, omit the call',
+    isLost: selectsAll,
+  };
+  const noLabels: OperatorLimit = {
+    problem: '.selector() got undefined as its labels, so the operator reconciles objects with any labels',
+    remedy: "To reconcile nothing, do not run the operator; to select by fields alone, pass ''",
+    byDefault: 'silent',
+    isLost: ({ labelSelector }) => labelSelector === undefined,
+  };
+  return labels === undefined ? [noSelector, noLabels] : [noSelector];
+}
+
+/** For a `.selector()` that follows `earlier`. A variant may give a key another value, but a dropped key excludes nothing any more. */
+export function replacedSelectorLimits(
+  earlier: Pick<ControllerSpec, 'labelSelector' | 'fieldSelector'>,
+): readonly OperatorLimit[] {
+  const limitsOf = (
+    part: keyof typeof earlier,
+    keysOf: (selector: string) => readonly string[],
+  ): readonly OperatorLimit[] =>
+    keysOf(earlier[part] ?? '').map((key) =>
+      droppedKey('.selector()', key, (spec) => !selectsAll(spec) && !keysOf(spec[part] ?? '').includes(key)),
+    );
+  return [...limitsOf('labelSelector', labelKeysOf), ...limitsOf('fieldSelector', fieldKeysOf)];
+}
+
+/** The same for a `.namespaceSelector()`. */
+export function replacedNamespaceSelectorLimits(earlier = ''): readonly OperatorLimit[] {
+  return labelKeysOf(earlier).map((key) =>
+    droppedKey('.namespaceSelector()', key, (spec) => !labelKeysOf(spec.namespaceSelector ?? earlier).includes(key)),
+  );
+}
+
+function droppedKey(call: string, key: string, isLost: OperatorLimit['isLost']): OperatorLimit {
+  return {
+    problem: `a second ${call} has replaced the first and dropped one of its keys, so the operator reconciles objects that the first excludes`,
+    detail: key,
+    remedy: 'Repeat that requirement in the last call, after a comma; to do without it, omit the first call',
+    whenStrict: 'warning',
+    isLost,
+  };
+}
+
+function selectsAll({ labelSelector, fieldSelector }: ControllerSpec): boolean {
+  return `${labelSelector ?? ''}${fieldSelector ?? ''}`.trim() === '';
+}
+
+function labelKeysOf(selector: string): readonly string[] {
+  try {
+    return parseLabelRequirements(selector).map(({ key }) => key);
+  } catch {
+    return []; // the start reports a malformed selector, if it is in use
+  }
+}
+
+function fieldKeysOf(selector: string): readonly string[] {
+  return selector.match(/[\w.-]+(?=\s*!?=)/g) ?? [];
+}
+
+export function useLimits(target: string, options: { readonly names?: readonly string[] }): readonly OperatorLimit[] {
+  if (!('names' in options) || [...(options.names ?? [])].some((name) => name !== undefined)) return [];
+  const limit = {
+    problem: '.uses() got no name in its option names, so it grants every object of the kind',
+    detail: target,
+    remedy: 'To grant nothing, omit the call; to grant all, omit the option',
+    isLost: always,
+  };
+  return [limit];
+}
+
+/** For the options of `.watches()`, `.validate()` and `.mutate()`. Correct programs often pass an optional value here. */
+export function scopeLimits(call: string, target: string, options: object): readonly OperatorLimit[] {
+  return Object.entries(options)
+    .filter(([name, value]) => ['labels', 'namespaces', 'namespaceSelector'].includes(name) && !value)
+    .map(([name]) => ({
+      problem: `${call} got no value for ${name}, so that option excludes no object`,
+      detail: target,
+      remedy: 'To select nothing, omit the call; to select all in the scope of the operator, omit the option',
+      byDefault: 'silent',
+      isLost: always,
+    }));
+}

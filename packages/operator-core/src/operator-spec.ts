@@ -1,0 +1,35 @@
+/** What follows from an operator's calls: whether a controller runs, what is cached, and whether it needs a Lease. */
+import type { Election } from '@k8sop/leader-election';
+import {
+  type ControllerSpec,
+  informerOfWatch,
+  type InformerSpec,
+  type KubeObject,
+  type LeadershipGate,
+} from '@k8sop/runtime';
+import { informerOfPrimaries, isDefinedKind } from '@k8sop/runtime/internal';
+import { type AdmissionHandlers, hasWebhooks } from '@k8sop/webhooks';
+
+/** The controller and the admission handlers of one operator. */
+export interface OperatorSpec extends ControllerSpec, AdmissionHandlers {
+  /** The operator has no reconcile function, so no controller runs for it. */
+  readonly webhooksOnly?: boolean;
+}
+
+/** Whether a controller runs for `spec`. */
+export function reconciles(spec: OperatorSpec): boolean {
+  return spec.webhooksOnly !== true;
+}
+
+/** What an operator caches for its handlers. Without a reconcile function, its own kind is cached only if it installs the CRD. */
+export function declaredInformers(spec: OperatorSpec): readonly InformerSpec<KubeObject>[] {
+  const { kind, owns, watches } = spec;
+  const others = [...owns, ...watches].map((declared) => informerOfWatch(spec, declared));
+  if (reconciles(spec)) return [informerOfPrimaries(spec), ...others];
+  return isDefinedKind(kind) ? [informerOfWatch(spec, { kind }), ...others] : others;
+}
+
+/** Webhooks need two replicas, and replicas that reconcile need an election. Without one, they get a Lease with the workload's name. */
+export function impliesLease(specs: readonly OperatorSpec[], election: Election | LeadershipGate | undefined): boolean {
+  return election === undefined && hasWebhooks(specs) && specs.some(reconciles);
+}
