@@ -18,7 +18,8 @@ export interface Command {
 export interface StateMachine {
   /**
    * Applies commands in order and returns one result per command, at the same position. A result goes to the
-   * proposer and, for session commands, into the snapshot: at most 64 KiB. The driver keeps it, so return new bytes each time.
+   * proposer and, for session commands, into the snapshot: at most 64 KiB. The session keeps a copy, and the proposer gets
+   * these bytes, so return new bytes each time.
    *
    * A command that the application considers invalid is still applied, and its result reports the error. A rejection stops the
    * node: state machines must not diverge.

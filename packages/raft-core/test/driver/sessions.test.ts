@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { RaftDriver } from '../../src/driver/raft-driver.ts';
 import { startRaftDriver } from '../../src/driver/start-raft-driver.ts';
 import type { Hello } from '../../src/hello.ts';
@@ -33,6 +33,30 @@ function helloOf(id: number, protocolMax: number): Hello {
   const process = { startCount: 1, bootId: 'b', promiseMs: 150 };
   return { clusterId, generation: 1, id, uuid: `u${id}`, ...process, protocolMin: 1, protocolMax };
 }
+
+describe('the result of a retry', () => {
+  async function nodeThatReturns(result: Uint8Array): Promise<RaftDriver> {
+    const { driver, machine } = await world.start(1, { voters: [1] });
+    await world.run(60);
+    vi.spyOn(machine, 'apply').mockResolvedValue([result]);
+    return driver;
+  }
+
+  it('stays the same when the state machine reuses its buffer', async () => {
+    const buffer = Uint8Array.of(1);
+    const driver = await nodeThatReturns(buffer);
+    await pay(driver, 'client', 1);
+    buffer.fill(2);
+    expect((await pay(driver, 'client', 1)).result).toEqual(Uint8Array.of(1));
+  });
+
+  it('stays the same Buffer when callers change their results', async () => {
+    const driver = await nodeThatReturns(Buffer.from('done'));
+    (await pay(driver, 'client', 1)).result.fill(0);
+    (await pay(driver, 'client', 1)).result.fill(0);
+    expect((await pay(driver, 'client', 1)).result.toString()).toBe('done');
+  });
+});
 
 describe('an opened session', () => {
   it('has an id of its own, and the state machine sees only its commands', async () => {
