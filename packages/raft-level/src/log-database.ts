@@ -4,6 +4,7 @@ import type { Entry, LogIndex, ReadRange } from '@k8sop/raft-core';
 import { ClassicLevel } from 'classic-level';
 import { decodeEntry, decodeGeneration, encodeEntry, encodeGeneration } from './entry-codec.ts';
 import { entryKey, entryKeyRange, generationKey, indexOfKey } from './key-codec.ts';
+import { LogFileNames } from './log-file-names.ts';
 import { corrupt, storageError } from './storage-error.ts';
 
 /** Keys removed by one call, so that no synced write waits long behind a removal. */
@@ -31,10 +32,12 @@ export interface StoredRecord {
 export class LogDatabase {
   readonly #level: ClassicLevel<Uint8Array, Uint8Array>;
   readonly #directory: string;
+  readonly #names: LogFileNames;
 
   private constructor(level: ClassicLevel<Uint8Array, Uint8Array>, directory: string) {
     this.#level = level;
     this.#directory = directory;
+    this.#names = new LogFileNames(level.location);
   }
 
   static async open(directory: string): Promise<LogDatabase> {
@@ -135,6 +138,7 @@ export class LogDatabase {
     }
     if (batch.generation !== undefined) chained.put(generationKey, encodeGeneration(batch.generation));
     await this.#guard(chained.write({ sync: true }));
+    await this.#guard(this.#names.syncNewest());
   }
 
   /**
@@ -143,6 +147,7 @@ export class LogDatabase {
    * automatically.
    */
   async removeBelow(end: LogIndex, signal: AbortSignal): Promise<void> {
+    using _removal = this.#names.beginRemoval();
     const [first, last] = [entryKeyRange.first, entryKey(end)];
     await this.#removeSlices(first, last, signal);
     if (signal.aborted || (await this.#guard(this.#level.approximateSize(first, last))) <= maxRemovedBytes) return;
@@ -157,6 +162,7 @@ export class LogDatabase {
   async #put(entry: Entry): Promise<void> {
     const key = entryKey(entry.index);
     await this.#guard(this.#level.put(key, encodeEntry(entry, key), { sync: true }));
+    await this.#guard(this.#names.syncNewest());
   }
 
   async #removeSlices(gte: Uint8Array, lt: Uint8Array, signal: AbortSignal): Promise<void> {

@@ -8,12 +8,15 @@ import { Readable } from 'node:stream';
 import { configurationOf } from '@k8sop/raft-core';
 import { afterAll, expect, it, vi } from 'vitest';
 import { setAsideDataDirectory, writeBackupFile } from '../src/index.ts';
+import { LogFileNames } from '../src/log-file-names.ts';
 import { entry, newDirectory, openStore, removeDirectories, signal } from './data-directory.ts';
 
 /** What each directory held when it was last synced. */
 const durable = new Map<string, readonly string[]>();
 /** The same at its first sync. */
 const firstDurable = new Map<string, readonly string[]>();
+/** The directories that were synced, in order. */
+const directorySyncs: string[] = [];
 /** Whether the last write to each file has reached the disk. */
 const synced = new Map<string, boolean>();
 
@@ -30,6 +33,7 @@ vi.mock(import('node:fs/promises'), async (original) => {
     return Object.assign(handle, {
       sync: async () => {
         if (isDirectory) durable.set(name, readdirSync(name));
+        if (isDirectory) directorySyncs.push(name);
         if (isDirectory && !firstDurable.has(name)) firstDurable.set(name, readdirSync(name));
         await sync();
         synced.set(name, true);
@@ -68,6 +72,41 @@ it('a vote is on the disk before it is acknowledged', async () => {
   synced.clear();
   await store.saveHardState({ term: 2, vote: 1, promiseMs: 150 }, { signal });
   expect(synced.get(join(directory, 'meta', 'slot-a'))).toBe(true);
+});
+
+it.each([1, 2])(
+  "an append of %i entries is acknowledged once LevelDB's log file has a durable name, for one sync per file",
+  async (count) => {
+    const directory = newDirectory();
+    const folder = join(directory, 'log');
+    await using store = await openStore(directory);
+    const files = new Set<string | undefined>();
+    for (let index = 1; index <= 20; index += count) {
+      const entries = Array.from({ length: count }, (_, i) => entry(index + i, 1, 'x'.repeat(512 * 1024)));
+      await store.append({ truncateFrom: 0, entries, commit: 0 }, { signal });
+      const newest = readdirSync(folder).findLast((name) => name.endsWith('.log'));
+      expect(durable.get(folder)).toContain(newest);
+      files.add(newest);
+    }
+    expect(files.size).toBe(3);
+    expect(directorySyncs.filter((path) => path === folder)).toHaveLength(3);
+  },
+);
+
+it.each([
+  ['during', () => {}],
+  ['after', (removal: Disposable) => removal[Symbol.dispose]()],
+])('a new log file gets a durable name %s a removal that has filled the previous file', async (_, beforeAppend) => {
+  const folder = newDirectory();
+  const names = new LogFileNames(folder);
+  writeFileSync(join(folder, '999999.log'), 'append');
+  await names.syncNewest();
+  const removal = names.beginRemoval();
+  writeFileSync(join(folder, '999999.log'), 'append, removal');
+  beforeAppend(removal);
+  writeFileSync(join(folder, '1000000.log'), 'append');
+  await names.syncNewest();
+  expect(durable.get(folder)).toContain('1000000.log');
 });
 
 it('a finished snapshot is there after a power loss, with its content and under its name', async () => {
