@@ -50,8 +50,7 @@ export async function recoverState(parts: StateParts): Promise<RecoveredState> {
     const { firstIndex: removeFrom } = meta;
     await database.write({ removeFrom, removeTo: await database.lastIndex(), entries: [], generation: current });
   }
-  const acknowledged = voidLog ? { ...watermark, generation: 0 } : watermark;
-  const recovery = await recoverLog(database.records(), meta, current, acknowledged);
+  const recovery = await recoverLog(database.records(), meta, current, watermark);
   if (!recovery.ok) throw corrupt(directory, recovery.problem);
   if (meta.snapshot)
     await snapshots.verify(meta.snapshot).catch((error: unknown) => {
