@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Mutant } from './mutant.ts';
+import { type Mutant, packageOf } from './mutant.ts';
 import type { Place } from './places.ts';
 import type { Sandbox } from './sandbox.ts';
 
@@ -55,7 +55,7 @@ async function firstToNotice(sandbox: Sandbox, mutant: Mutant, options: JudgeOpt
   );
   if (all.hung) return { by: 'hang', killer: 'the tests never ended' };
   if (all.failed[0] !== undefined) return { by: 'other test', killer: all.failed[0] };
-  return await simulate(sandbox, options);
+  return packageOf(mutant) === 'raft-core' ? await simulate(sandbox, options) : { by: 'survived', killer: '' };
 }
 
 interface TestRun {
@@ -74,8 +74,8 @@ interface TestReport {
 async function runTests(sandbox: Sandbox, args: readonly string[], deadlineMs: number): Promise<TestRun> {
   const output = join(sandbox.directory, 'report.json');
   await rm(output, { force: true });
-  const vitest = join(sandbox.directory, 'node_modules/vitest/vitest.mjs');
-  const report = ['--reporter=json', `--outputFile.json=${output}`, '--maxWorkers=1', '--no-isolate'];
+  const vitest = join(sandbox.directory, '../node_modules/vitest/vitest.mjs');
+  const report = ['--reporter=json', `--outputFile.json=${output}`, '--maxWorkers=1'];
   const { hung, stderr } = await run([vitest, 'run', ...args, ...report], sandbox.directory, deadlineMs);
   if (hung) return { failed: [], hung, problem: undefined };
   const text = await readFile(output, 'utf8').catch(() => undefined);

@@ -1,6 +1,6 @@
 /**
- * `npm run mutants -- [--only TEXT] [--jobs J] [--simulate SECONDS] [--places] [--json]`: breaks the rules of the core
- * one by one and reports which test or simulation noticed, and after how many milliseconds. `--places` only looks for
+ * `npm run mutants -- [--only TEXT] [--jobs J] [--simulate SECONDS] [--places] [--json]`: breaks the rules of the core and of
+ * the log store one by one and reports which test or simulation noticed, and after how many milliseconds. `--places` only looks for
  * their places.
  *
  * Each mutant must be killed by the test that it names. Exits 1 when one survives, when only another test or the
@@ -9,9 +9,9 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { judge, type JudgeOptions, type Verdict } from './judge.ts';
-import type { Mutant } from './mutant.ts';
+import { type Mutant, type PackageName, packageNames, packageOf } from './mutant.ts';
 import { type Place, Places } from './places.ts';
-import { openSandbox, packageDirectory } from './sandbox.ts';
+import { directoryOf, openSandbox } from './sandbox.ts';
 import { mutants } from './table.ts';
 
 interface Settings extends JudgeOptions {
@@ -34,10 +34,13 @@ async function main(): Promise<number> {
     return 2;
   }
   const results: Result[] = [];
-  const placed = place(settings.mutants, results);
-  const queue = settings.placesOnly ? [] : [...placed];
   const startedMs = performance.now();
-  await Promise.all(Array.from({ length: settings.jobs }, () => work(queue, settings, results)));
+  for (const name of packageNames) {
+    const ofPackage = settings.mutants.filter((mutant) => packageOf(mutant) === name);
+    const placed = place(name, ofPackage, results);
+    const queue = settings.placesOnly ? [] : [...placed];
+    await Promise.all(Array.from({ length: settings.jobs }, () => work(name, queue, settings, results)));
+  }
   return report(results, settings, Math.round(performance.now() - startedMs));
 }
 
@@ -75,8 +78,8 @@ function wholeNumber(name: string, text: string, { min, max }: { min: number; ma
 type Placed = readonly [Mutant, Place];
 
 /** Finds where each mutant belongs; reports those that find no place. */
-function place(all: readonly Mutant[], results: Result[]): readonly Placed[] {
-  const places = new Places(join(packageDirectory, 'src'));
+function place(name: PackageName, all: readonly Mutant[], results: Result[]): readonly Placed[] {
+  const places = new Places(join(directoryOf(name), 'src'));
   return all.flatMap((mutant) => {
     try {
       return [[mutant, places.find(mutant)] as const];
@@ -90,9 +93,9 @@ function place(all: readonly Mutant[], results: Result[]): readonly Placed[] {
 }
 
 /** One worker: its own copy of the sources, mutants from the common queue until it is empty. */
-async function work(queue: Placed[], settings: Settings, results: Result[]): Promise<void> {
+async function work(name: PackageName, queue: Placed[], settings: Settings, results: Result[]): Promise<void> {
   if (queue.length === 0) return;
-  const sandbox = await openSandbox();
+  const sandbox = await openSandbox(name);
   try {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const [mutant, where] = next;

@@ -1,13 +1,16 @@
-/** A copy of the package in a temporary directory, where rules are broken one at a time. The work tree stays as it is. */
+/** A copy of one package in a temporary directory, where rules are broken one at a time. The work tree stays as it is. */
+import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import type { PackageName } from './mutant.ts';
 import type { Place } from './places.ts';
 
-export const packageDirectory: string = resolve(import.meta.dirname, '..');
-const root = resolve(packageDirectory, '../..');
+const root = resolve(import.meta.dirname, '../../..');
 
-const configuration = `export default { test: { include: ['{src,test}/**/*.test.ts'] } };\n`;
+export function directoryOf(name: PackageName): string {
+  return join(root, 'packages', name);
+}
 
 export class Sandbox {
   readonly directory: string;
@@ -32,17 +35,26 @@ export class Sandbox {
   }
 
   async remove(): Promise<void> {
-    await rm(this.directory, { recursive: true, force: true });
+    await rm(dirname(this.directory), { recursive: true, force: true });
   }
 }
 
-export async function openSandbox(): Promise<Sandbox> {
-  const directory = await mkdtemp(join(tmpdir(), 'raft-core-mutant-'));
-  for (const folder of ['src', 'test', 'mutants']) {
-    await cp(join(packageDirectory, folder), join(directory, folder), { recursive: true });
+export async function openSandbox(name: PackageName): Promise<Sandbox> {
+  const directory = await mkdtemp(join(tmpdir(), `${name}-mutant-`));
+  const copy = join(directory, name);
+  for (const folder of ['src', 'test', 'mutants', 'node_modules']) {
+    const from = join(directoryOf(name), folder);
+    if (existsSync(from)) await cp(from, join(copy, folder), { recursive: true });
   }
   await symlink(join(root, 'node_modules'), join(directory, 'node_modules'));
-  await writeFile(join(directory, 'package.json'), '{ "type": "module", "private": true }\n');
-  await writeFile(join(directory, 'vitest.config.ts'), configuration);
-  return new Sandbox(directory);
+  await writeFile(join(copy, 'package.json'), '{ "type": "module", "private": true }\n');
+  await writeFile(join(copy, 'vitest.config.ts'), `export default ${JSON.stringify(configurationOf(name))};\n`);
+  return new Sandbox(copy);
+}
+
+function configurationOf(name: PackageName): object {
+  const include = ['{src,test}/**/*.test.ts'];
+  const exclude = name === 'raft-level' ? ['**/*.e2e.test.ts'] : [];
+  const isolate = name === 'raft-level'; // its tests replace modules of Node
+  return { ssr: { resolve: { conditions: ['@k8sop/source', 'node'] } }, test: { include, exclude, isolate } };
 }

@@ -9,6 +9,7 @@ import type { Mutant } from './mutant.ts';
 import { orderingMutants } from './ordering.ts';
 import { replicationMutants } from './replication.ts';
 import { stallMutants } from './stalls.ts';
+import { storageMutants } from './storage.ts';
 
 export const mutants: readonly Mutant[] = [
   ...orderingMutants,
@@ -20,4 +21,5 @@ export const mutants: readonly Mutant[] = [
   ...confirmationMutants,
   ...stallMutants,
   ...driverMutants,
+  ...storageMutants,
 ];
