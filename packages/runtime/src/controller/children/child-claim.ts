@@ -5,14 +5,14 @@ import { readListed } from '../../client/live-list.ts';
 import { isObjectMissing, isOvertaken, isStatusError } from '../../client/status-error.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf } from '../../object/object-key.ts';
-import { controllerRef } from '../../object/owner-ref.ts';
+import { controllerRef, findControllerRef, isOwnedBy } from '../../object/owner-ref.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isOnlyApplierOf } from '../../write/field-set.ts';
 import type { ObjectWriter } from '../../write/object-writer.ts';
 import type { ControllerSpec } from '../controller-spec.ts';
 import type { Parent } from './child-deletion.ts';
 import { canReference, type Holder, holdersOf } from './child-ownership.ts';
-import { awaitsOwnFinalizer, type EarlierRunPorts, isEarlierRun, waitForCollection } from './earlier-run.ts';
+import { awaitsOwnFinalizer, type EarlierRunPorts, isEarlierRun, isOwnRun, waitForCollection } from './earlier-run.ts';
 import type { FormerChildren } from './former-children.ts';
 import { type Access, accessTo, type Actor } from './object-access.ts';
 import { adoptionRejected, ownerTaken } from './ownership-errors.ts';
@@ -68,9 +68,26 @@ export class ChildClaim {
     // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
     // its successor.
     await existence.confirm();
-    if (isEarlierRun(present, actor) && !awaitsOwnFinalizer(present, this.#ports.spec.fieldManager))
-      waitForCollection(this.#ports, present, this.#parent);
+    if (this.#waitsAt(present, actor)) waitForCollection(this.#ports, present, this.#parent);
     return claim;
+  }
+
+  #waitsAt(present: KubeObject, actor: Actor): boolean {
+    const { fieldManager } = this.#ports.spec;
+    if (!isEarlierRun(present, actor) || awaitsOwnFinalizer(present, fieldManager)) return false;
+    return isOwnRun(present, fieldManager) || !this.#hasSiblingToReclaim(present);
+  }
+
+  /** Whether the deleted owner of `run` may have another child, which the garbage collector would delete while the reconcile waits. */
+  #hasSiblingToReclaim(run: KubeObject): boolean {
+    const { spec, informers } = this.#ports;
+    if (spec.ownedGroups !== undefined) return true; // children in the groups of `kindsIn` may not be cached
+    const uid = findControllerRef(run)?.uid ?? '';
+    const isReclaimable = (child: KubeObject): boolean =>
+      isOwnedBy(child, uid) && child.metadata.deletionTimestamp === undefined && !isEarlierRun(child, this.actor());
+    const caches = spec.owns.flatMap(({ kind }) => informers.all(kind));
+    const children = caches.flatMap((cache) => cache.byIndex('owner', uid));
+    return children.some((child) => child.metadata.uid !== run.metadata.uid && isReclaimable(child));
   }
 
   /** Admits an apply with `{ owned: false }`. @throws RuntimeError `OWNER_TAKEN` */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isEarlierRun } from './earlier-run.ts';
+import { isEarlierRun, isOwnRun } from './earlier-run.ts';
 
 const at = (second: number): string => `2026-01-01T00:00:0${second}Z`;
 const backup = { apiVersion: 'example.com/v1', kind: 'Backup' };
@@ -44,4 +44,13 @@ it.each([
   ['an evicted server pod', pod('Failed', [3], 'Always')],
 ])('a new owner does not wait for %s', (_, present) => {
   expect(isEarlierRun(present, actor)).toBe(false);
+});
+
+it.each([
+  ['that it has applied', [{ manager: 'backups', time: at(2) }], true],
+  ['whose admission ended in the next second', [{ manager: 'backups', time: at(1) }], true],
+  ['that was restored with its managedFields', [{ manager: 'backups', time: at(0) }], false],
+  ['that a restore has created', [{ manager: 'velero', time: at(2) }], false],
+])('a controller recognises whether it created a Job %s', (_, managedFields, isOwn) => {
+  expect(isOwnRun(job('Complete', 3, { managedFields }), 'backups')).toBe(isOwn);
 });

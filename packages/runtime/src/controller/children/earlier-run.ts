@@ -22,6 +22,8 @@ export interface EarlierRunPorts {
 
 /** The garbage collector needs up to 30 s to discover a new CRD. */
 const maxQuietWaitMs = 60_000;
+/** The API server sets the time in `managedFields` before admission, and `creationTimestamp` after it. Both have whole seconds. */
+const admissionMs = 1_000;
 
 export function isEarlierRun(present: KubeObject, { owner, goneOwners, keeps }: Omit<Actor, 'spec'>): boolean {
   const controller = findControllerRef(present);
@@ -33,6 +35,13 @@ export function isEarlierRun(present: KubeObject, { owner, goneOwners, keeps }: 
   const isRestoredWithStatus = finishedMs < createdAtMs(present);
   // Timestamps have whole seconds, and a script recreates an owner within one.
   return !isRestoredWithStatus && finishedMs <= createdAtMs(owner);
+}
+
+/** Whether the controller has written `run` in this cluster. A restored object has no `managedFields`, or has entries older than itself. */
+export function isOwnRun(run: KubeObject, fieldManager: string): boolean {
+  const earliestMs = createdAtMs(run) - admissionMs;
+  const entries = run.metadata.managedFields ?? [];
+  return entries.some(({ manager, time = '' }) => manager === fieldManager && Date.parse(time) >= earliestMs);
 }
 
 /** Whether `run` is terminating, with a finalizer that this controller has set. A handler that waited for it could never remove that. */
