@@ -24,6 +24,19 @@ describe('the reason with which an API has rejected a request', () => {
     expect(redactFields({ err })['responseMessage']).toBe('db://app:***@db '.padEnd(1_024, 'y'));
   });
 
+  it.each([
+    ['"password" with value "hunter2" fails to match /a/', '"password" with value "***" fails to match /a/'],
+    ['"pin" with value "hun" ter"2" fails to match /a/', '"pin" with value "***" fails to match /a/'],
+    [
+      "field 'pin' with value 'hun'ter2' is invalid for user 'ann'",
+      "field 'pin' with value '***' is invalid for user 'ann'",
+    ],
+    [`"key" with value "${'hunter2'.repeat(200)}" is invalid`, '"key" with value "***"'],
+    ['secret "db-credentials" not found', 'secret "db-credentials" not found'],
+  ])('masks a quoted value after "with value", and keeps names: %#', (reason, logged) => {
+    expect(redactFields({ err: failure({ body: { message: reason } }) })['responseMessage']).toBe(logged);
+  });
+
   it('is not read from a plain cause, which may be the request', () => {
     expect(redactFields({ err: failure({ cause: { body: { message } } }) })).not.toHaveProperty('responseMessage');
   });

@@ -15,6 +15,11 @@ const messagePaths = [
   'error',
 ];
 const paths = bodyPaths.flatMap((body) => messagePaths.map((message) => `${body}.${message}`.split('.')));
+/**
+ * As in Joi's `"password" with value "…" fails to match`. Other quoted strings are names. The value may have quotes of its own, and a
+ * truncated one has no end.
+ */
+const quotedValue = /(with value )(["'`])(?:.*?\2(?= fails to match)|.*?\2(?=[\s.,;:)]|$)|.*)/gis;
 const maxChars = 1_024;
 /** Bounds a chain of causes, which may be circular. */
 const maxDepth = 8;
@@ -24,9 +29,13 @@ export function responseMessageOf(error: unknown, depth = 0): string | undefined
   if (!isError(error) || depth === maxDepth) return undefined;
   for (const path of paths) {
     const found = path.reduce<unknown>(fieldOf, error);
-    if (typeof found === 'string' && found !== '') return maskUrls(found).slice(0, maxChars);
+    if (typeof found === 'string' && found !== '') return masked(found);
   }
   return responseMessageOf(fieldOf(error, 'cause'), depth + 1);
+}
+
+function masked(reason: string): string {
+  return maskUrls(reason).slice(0, maxChars).replaceAll(quotedValue, '$1$2***$2');
 }
 
 function fieldOf(value: unknown, name: string): unknown {
