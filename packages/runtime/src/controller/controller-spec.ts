@@ -59,7 +59,7 @@ export type MappedObject = ObjectKey | KubeObject;
 
 /**
  * Calls `enqueue` for each object to reconcile, until `signal` aborts. `enqueue` returns false, and does nothing, for an object that the
- * controller does not have and after the signal has aborted.
+ * controller does not have, for a malformed key, and after the signal has aborted. The first malformed key is logged.
  */
 export type ExternalSource<Target = MappedObject> = (
   enqueue: (target: Target) => boolean,

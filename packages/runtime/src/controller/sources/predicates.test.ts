@@ -66,4 +66,39 @@ describe('composition', () => {
     });
     expect([broken, broken.not(), broken.and(yes)].map((one) => one.test(change))).toEqual([true, true, true]);
   });
+
+  it('passes a change unless each result of a part that throws would reject it', () => {
+    const throws = new Predicate(() => {
+      throw new Error('bug');
+    });
+    type Term = readonly [name: string, predicate: Predicate, possible: readonly boolean[]];
+    const grown = (terms: readonly Term[]): readonly Term[] => [
+      ...terms,
+      ...terms.map(([name, one, results]): Term => [`not ${name}`, one.not(), results.map((result) => !result)]),
+      ...terms.flatMap(([a, left, ofLeft]) =>
+        terms.flatMap(([b, right, ofRight]): Term[] => [
+          [`(${a} and ${b})`, left.and(right), ofLeft.flatMap((x) => ofRight.map((y) => [x, y].every(Boolean)))],
+          [`(${a} or ${b})`, left.or(right), ofLeft.flatMap((x) => ofRight.map((y) => [x, y].some(Boolean)))],
+        ]),
+      ),
+    ];
+    const terms = grown(
+      grown([
+        ['yes', yes, [true]],
+        ['no', no, [false]],
+        ['throws', throws, [true, false]],
+      ]),
+    );
+    const wrong = terms.filter(([, predicate, possible]) => predicate.test(change) !== possible.includes(true));
+    expect(wrong.map(([name]) => name)).toEqual([]);
+  });
+
+  it('calls the test of a subclass', () => {
+    class Never extends Predicate {
+      override test(): boolean {
+        return false;
+      }
+    }
+    expect(yes.and(new Never(() => true)).test(change)).toBe(false);
+  });
 });

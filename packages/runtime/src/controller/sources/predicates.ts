@@ -33,17 +33,39 @@ export class Predicate<T extends KubeObject = KubeObject> {
 
   /** The changes that pass both predicates. */
   and(other: Predicate<T>): Predicate<T> {
-    return new Predicate((change) => this.test(change) && other.test(change));
+    return this.#combined(other, false);
   }
 
   /** The changes that pass either predicate. */
   or(other: Predicate<T>): Predicate<T> {
-    return new Predicate((change) => this.test(change) || other.test(change));
+    return this.#combined(other, true);
   }
 
   /** The changes that this predicate rejects. */
   not(): Predicate<T> {
     return new Predicate((change) => !this.#test(change));
+  }
+
+  /** Either part decides with the result `decisive`. Otherwise a part's throw propagates, so that `.not()` cannot turn it into a rejection. */
+  #combined(other: Predicate<T>, decisive: boolean): Predicate<T> {
+    return new Predicate((change) => {
+      const errors: unknown[] = [];
+      for (const part of [this, other]) {
+        try {
+          if (Predicate.#resultOf(part, change) === decisive) return decisive;
+        } catch (error) {
+          errors.push(error);
+        }
+      }
+      if (errors.length > 0) throw errors[0];
+      return !decisive;
+    });
+  }
+
+  /** As `test`, but a throw propagates. A subclass, or a predicate of another copy of this package, keeps its own `test`. */
+  static #resultOf<T extends KubeObject>(part: Predicate<T>, change: Change<T>): boolean {
+    const isPlain = part.test === Predicate.prototype.test;
+    return Boolean(isPlain ? part.#test(change) : part.test(change));
   }
 }
 
