@@ -95,3 +95,36 @@ it.each(['throw new Error("no IMAGE")', 'process.exit(1)'])(
   },
   120_000,
 );
+
+it.each([
+  ['an error', 'throw new Error(`rejected ${password}`)'],
+  ['a wait', 'throw new RequeueError(`rejected ${password}`, { after: "1m" })'],
+  ['a condition', 'await ctx.setCondition(Condition.ready(false, "Down", `rejected ${password}`))'],
+])(
+  "masks a Secret's value in log lines, on stderr and in %s, and keeps short names",
+  async (_, statement) => {
+    const folder = await createProject();
+    const source = `import { Condition, Conditions, customResource, Operator, RequeueError, Type } from 'k8sop';
+    import { Secret } from 'k8sop/builders';
+    const status = Type.Object({ conditions: Type.Optional(Conditions()) });
+    const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}), status });
+    export const operator = new Operator(Site).uses(Secret, ['get']).reconcile(async (ctx) => {
+      const password = atob((await ctx.get(Secret, 'login')).data.password);
+      ctx.log.info('connecting', { with: password });
+      console.error('on stderr', password);
+      ${statement};
+    });`;
+    await writeFile(join(folder, 'src/operator.ts'), source);
+    await writeFile(
+      join(folder, 'samples/login.yaml'),
+      files['samples/login.yaml'].replace('password', 'user: shop, password'),
+    );
+    await using dev = new DevSession(folder, k8sopArguments, '--once', '--timeout=1s');
+    await dev.prints(/DEV_FAILED/);
+    await dev.interrupt();
+    expect(dev.output).not.toContain('s3cr3t');
+    for (const line of ['default/shop', 'with=***', 'on stderr ***', 'rejected ***'])
+      expect(dev.output).toContain(line);
+  },
+  120_000,
+);

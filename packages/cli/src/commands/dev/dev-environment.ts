@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { resolve } from 'node:path';
 import type { KubeObject } from '@k8sop/builders';
+import { CommandError } from '../command-error.ts';
 import type { Output } from '../command.ts';
 import { objectTree, titleOf } from '../object-tree.ts';
 import type { DevArguments } from './dev-arguments.ts';
@@ -26,6 +27,7 @@ export class DevEnvironment implements AsyncDisposable {
   readonly cluster: DevCluster;
   readonly probePort: number;
   readonly sources: SourceWatch;
+  /** Masks the values of Secrets. */
   readonly output: Output;
   readonly #args: DevArguments;
   readonly #mask: ValueMask;
@@ -38,7 +40,7 @@ export class DevEnvironment implements AsyncDisposable {
     this.cluster = cluster;
     this.probePort = probePort;
     this.sources = new SourceWatch((saved) => args.samples.has(saved));
-    this.output = output;
+    this.output = { out: (text) => output.out(mask.output(text)), err: (text) => output.err(mask.output(text)) };
     this.#args = args;
     this.#mask = mask;
     this.#webhookAddress = webhookAddress;
@@ -72,6 +74,11 @@ export class DevEnvironment implements AsyncDisposable {
     this.output.err(`k8sop dev: ${message}\n`);
   }
 
+  /** The command's own errors quote those of the operator, and conditions. */
+  masked(error: unknown): unknown {
+    return error instanceof CommandError ? new CommandError(error.code, this.#mask.output(error.message)) : error;
+  }
+
   /** Starts the operator as it is saved now, and checks its types. */
   async startOperator(): Promise<OperatorProcess> {
     const { file, inspectPort } = this.#args;
@@ -86,7 +93,7 @@ export class DevEnvironment implements AsyncDisposable {
         POD_NAME: 'operator-0',
       },
       onLoaded: (loaded) => this.sources.add(loaded),
-      print: this.output.out,
+      output: this.output,
       inspectPort,
       prepare: (manifests, start) => this.#prepare(manifests, start),
     });

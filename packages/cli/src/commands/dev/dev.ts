@@ -15,7 +15,11 @@ export const devCommand: Command = {
     const options = await readDevArguments(args);
     const stop = interruption();
     await using environment = await DevEnvironment.open(options, output);
-    await (options.once ? runOnce(environment, options.limitMs, stop) : runOnEachSave(environment, stop));
+    try {
+      await (options.once ? runOnce(environment, options.limitMs, stop) : runOnEachSave(environment, stop));
+    } catch (error) {
+      throw environment.masked(error);
+    }
   },
 };
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { KubeObject } from '@k8sop/builders';
-import { messageOf } from '../command.ts';
+import { messageOf, type Output } from '../command.ts';
 import type { Message } from './dev-operator.ts';
 import type { ReconcileLog } from './reconcile-log.ts';
 
@@ -18,7 +18,7 @@ export interface OperatorHost {
   readonly onLoaded: (file: string) => void;
   readonly env: Readonly<Record<string, string>>;
   /** Receives the operator's output. */
-  readonly print: (text: string) => void;
+  readonly output: Output;
   /** The port for a debugger; undefined for none. */
   readonly inspectPort: number | undefined;
 }
@@ -52,20 +52,21 @@ export class OperatorProcess implements AsyncDisposable {
       env: { ...process.env, ...env },
       execArgv: [...process.execArgv, '--enable-source-maps', ...inspect],
       detached: true,
-      stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     return new OperatorProcess(child, log, host);
   }
 
-  private constructor(child: ChildProcess, log: ReconcileLog, { prepare, onLoaded, env, print }: OperatorHost) {
+  private constructor(child: ChildProcess, log: ReconcileLog, { prepare, onLoaded, env, output }: OperatorHost) {
     this.log = log;
     this.#child = child;
     if (child.stdout !== null) {
       createInterface(child.stdout).on('line', (line) => {
         const text = this.#isStopping && ofProcess.test(line) ? undefined : this.log.read(line);
-        if (text !== undefined) print(`${text}\n`);
+        if (text !== undefined) output.out(`${text}\n`);
       });
     }
+    if (child.stderr !== null) createInterface(child.stderr).on('line', (line) => output.err(`${line}\n`));
     this.#exited = once(child, 'exit');
     const prepared = Promise.withResolvers<void>();
     this.prepared = prepared.promise;

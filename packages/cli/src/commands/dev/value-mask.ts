@@ -25,12 +25,18 @@ export class ValueMask {
   }
 
   addSample(object: KubeObject): void {
+    this.#secrets.addObject(object); // the API server may reject it, and quote it
     const id = idOf({ kind: object.kind, ...object.metadata });
     this.#ofSamples.set(id, new Set([...(this.#ofSamples.get(id) ?? []), ...scalarsOf(object)]));
   }
 
   text(text: string): string {
     return this.#secrets.text(text);
+  }
+
+  /** For any output. A value of fewer than 8 characters stays, because it is as likely the name of an object. */
+  output(text: string): string {
+    return this.#secrets.name(text);
   }
 
   written(object: WrittenObject): WrittenObject {
