@@ -220,7 +220,10 @@ export interface Context<K = AnyKind> {
   readonly labels: Readonly<Record<string, string>>;
   /** The object's annotations; empty if it has none. */
   readonly annotations: Readonly<Record<string, string>>;
-  /** Aborts when the reconcile must stop. Pass it to everything that waits. */
+  /**
+   * Aborts when the running handler must stop. Pass it to everything that waits. It never aborts once the handler has returned or thrown,
+   * so await all work that the handler has started.
+   */
   readonly signal: AbortSignal;
   /** 1 for the first attempt, plus one for each consecutive failure. */
   readonly attempt: number;
