@@ -49,7 +49,7 @@ class DaemonSetBuilder<M extends DaemonSetCalls = DaemonSetCalls> extends Select
     return this.withContainers(containers) as never;
   }
 
-  /** Replaces pods in a rolling update, or only when they are deleted. */
+  /** Replaces pods in a rolling update, or only when they are deleted. A call resets the options of an earlier call. */
   updateStrategy<P extends string>(
     type: 'RollingUpdate',
     options?: DaemonSetUpdateOptions | DaemonSetUpdateOptions<P>,

@@ -53,15 +53,18 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
     return this.withSpec({ replicas: count });
   }
 
-  /** `'Recreate'` stops all old pods before new ones start. @default 'RollingUpdate' */
+  /** `'Recreate'` stops all old pods before new ones start. Either type resets the options of `.rollingUpdate()`. @default 'RollingUpdate' */
   strategy(type: 'Recreate' | 'RollingUpdate' | undefined): this {
     if (type === undefined) return this;
     return this.withSpec({ strategy: { type } });
   }
 
-  /** Replaces pods in a rolling update. */
+  /** Replaces pods in a rolling update. `undefined` keeps a strategy that is set; a call without an argument replaces it. */
   rollingUpdate<P extends string>(options: RollingUpdateOptions | RollingUpdateOptions<P> = {}): this {
-    return this.withSpec({ strategy: { type: 'RollingUpdate', rollingUpdate: { ...optionsOf(options) } } });
+    const isUndefined = arguments.length > 0 && arguments[0] === undefined;
+    const kept = isUndefined ? this.specFields.strategy : undefined;
+    if (kept?.type === 'Recreate') return this;
+    return this.withSpec({ strategy: { type: 'RollingUpdate', rollingUpdate: { ...optionsOf(options) }, ...kept } });
   }
 
   /** Time without progress after which the rollout counts as failed. @default 600 s */
