@@ -316,6 +316,21 @@ export const webStatefulSet = new StatefulSet('web', 'web')
     expect(out).toContain("\nexport const aNamespace = new Namespace('a');\n");
   });
 
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid: 'owner-uid' }];
+  const owned = (metadata: object): string =>
+    JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', ownerReferences, ...metadata } });
+
+  it('omits the ownerReferences of a live object, and reports that', async () => {
+    const { out, err } = await run('import', owned({ uid: 'u' }));
+    expect(out).toContain("= new ConfigMap('a');");
+    expect(err).toContain('ConfigMap "a" metadata.ownerReferences: omitted');
+  });
+
+  it('keeps the ownerReferences of a manifest without a uid', async () => {
+    const { out, err } = await run('import', owned({}));
+    expect([out, err]).toEqual([expect.stringContaining('owner-uid'), '']);
+  });
+
   it.each([
     ['10.96.1.2', '.port(80).clusterIp();'],
     ['None', '.port(80).headless();'],

@@ -1,4 +1,4 @@
-/** Warnings about likely mistakes in an imported file, which are kept unchanged. */
+/** Warnings about an imported file: likely mistakes, which the code keeps, and owner references, which it omits. */
 import { readingProblems } from '../check/definition.ts';
 import { builtInKinds } from '../gen/kind-tokens.ts';
 import type { Kind, KubeObject } from '../kinds/kind.ts';
@@ -8,13 +8,22 @@ import { typeOfKind } from '../schema/definitions.ts';
 import { unknownFields } from '../schema/index.ts';
 import { groupOf } from '../syntax/api-group.ts';
 
-/** A warning for each kind and field that the API does not have, and each value that it could not read. */
+const omittedOwners = {
+  path: 'metadata.ownerReferences',
+  message:
+    'omitted, because the garbage collector of another cluster would delete the object. To keep them, remove metadata.uid from the input',
+};
+
+/** A warning for each kind and field that the API does not have, each value that it could not read, and omitted owners. */
 export function importWarnings(object: KubeObject): readonly string[] {
   const { apiVersion, kind, metadata } = object;
   const name = `${kind} "${metadata.name ?? metadata.generateName}"`;
   const near = nearKind(apiVersion, kind);
   const unread = readingProblems(object, typeOfKind(apiVersion, kind), { nulls: true, complete: false });
-  const fields = [...unknownFields(object), ...unread].map(({ path, message }) => `${name} ${path}: ${message}`);
+  const omitted = metadata.uid !== undefined && metadata.ownerReferences?.length ? [omittedOwners] : [];
+  const fields = [...unknownFields(object), ...unread, ...omitted].map(
+    ({ path, message }) => `${name} ${path}: ${message}`,
+  );
   if (near === undefined) return fields;
   return [`${name}: there is no ${apiVersion} ${kind}; did you mean ${near.apiVersion} ${near.kind}?`, ...fields];
 }

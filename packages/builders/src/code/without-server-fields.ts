@@ -37,7 +37,7 @@ export function withoutServerFields(object: KubeObject): KubeObject {
   const manifest = { ...rest, metadata: { ...metadata, ...(Object.keys(own).length > 0 && { annotations: own }) } };
   if (uid === undefined) return manifest;
   const type = typeOfKind(object.apiVersion, object.kind);
-  const plain = withoutDefaults(manifest, type);
+  const plain = withoutDefaults(withoutOwners(manifest), type);
   if (annotations?.[boundByController] !== undefined) return withoutVolume(plain);
   if (type === '@core.Service') return withoutAddress(plain);
   return type === '@batch.Job' ? withoutOwnSelector(plain) : plain;
@@ -46,6 +46,12 @@ export function withoutServerFields(object: KubeObject): KubeObject {
 function withoutStateAnnotations(annotations: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   if (!stateAnnotations.some((name) => name in annotations)) return annotations;
   return Object.fromEntries(Object.entries(annotations).filter(([name]) => !stateAnnotations.includes(name)));
+}
+
+/** No owner in another cluster has these UIDs, so its garbage collector would delete the object. */
+function withoutOwners(object: KubeObject): KubeObject {
+  const { ownerReferences: _ownerReferences, ...metadata } = object.metadata;
+  return { ...object, metadata };
 }
 
 /** Another cluster has other addresses; `None` is a choice, not an address. */
