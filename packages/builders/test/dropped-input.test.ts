@@ -19,7 +19,7 @@ import {
   ValidatingAdmissionPolicyBinding,
   Volume,
 } from '@k8sop/builders';
-import { cel, customResource, immutable, Raw, withRules } from '@k8sop/builders/crd';
+import { cel, customResource, immutable, Raw, valueProblem, withRules } from '@k8sop/builders/crd';
 import { type TSchema, Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
 import { captureWarnings } from './process-warnings.ts';
@@ -80,13 +80,13 @@ it.each<[string, Program, string]>([
   [
     'a rule on a tag',
     () => union(disk, Type.Object({ type: immutable(Type.Literal('bucket')) })),
-    'App spec.field.type: the CRD cannot keep this rule',
+    'App spec.field.type: the CRD drops x-kubernetes-validations',
   ],
-  ['a default in integer | string', () => union(Type.Integer(), size), 'this default'],
+  ['a default in integer | string', () => union(Type.Integer(), size), 'drops default'],
   [
     'a default in string | string[]',
     () => union(Type.String(), Type.Array(Type.String(), { default: [] })),
-    'this default',
+    'drops default',
   ],
   [
     'a default of one member without a tag',
@@ -97,10 +97,10 @@ it.each<[string, Program, string]>([
     'a oneOf of a member without a tag',
     () =>
       union(
-        Type.Union([Type.Object({ type: Type.Literal('disk') }), bucket], { title: 'a' }),
+        Type.Union([Type.Object({ type: Type.Literal('disk'), path: Type.String() }), bucket], { title: 'a' }),
         Type.Object({ claim: Type.String() }),
       ),
-    'oneOf',
+    'drops a nested union here. Write one Type.Union of all members',
   ],
 ])('warns of %s, also after strict()', (_, program, message) => {
   expect(warningsOf(program)).toEqual([expect.stringContaining(message)]);
@@ -146,6 +146,18 @@ it.each<[string, Program]>([
   ],
 ])('does not warn of %s', (_, program) => {
   expect(warningsOf(program)).toEqual([]);
+});
+
+it.each<[unknown, boolean]>([
+  ['v1.0', true],
+  [['push', 'v1.0'], true],
+  ['v1x0', false],
+  ['pushed', false],
+  [['pull'], false],
+])('the CRD of enum | enum[] accepts %j: %s', (field, isAccepted) => {
+  const word = Type.Enum(['push', 'v1.0']);
+  const root = union(word, Type.Array(word)).toJSON().spec.versions[0]?.schema?.openAPIV3Schema;
+  expect(valueProblem({ spec: { field } }, root as never) === undefined).toBe(isAccepted);
 });
 
 describe('.merge() of a key with a leading $', () => {

@@ -1,7 +1,7 @@
 /** Input that Kubernetes accepts, and that restricts nothing. */
-import { type TSchema, Type } from 'typebox';
+import { Type } from 'typebox';
 import { describe, expect, it } from 'vitest';
-import { customResource, IntOrString, PodTemplate, Quantity } from '../src/crd/index.ts';
+import { customResource } from '../src/crd/index.ts';
 import {
   Deployment,
   Labels,
@@ -20,44 +20,11 @@ function warningsOf(build: () => unknown): string[] {
   return warnings;
 }
 
-describe('a keyword on a whole union, intersection or type list', () => {
-  const define = (field: TSchema): unknown =>
-    customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({ field }) });
-  const a = Type.Object({ a: Type.String() });
-  const b = Type.Object({ b: Type.String() });
-
-  it.each<[string, TSchema]>([
-    ['maximum', Type.Union([Type.Integer(), Type.Null()], { maximum: 5 })],
-    ['pattern', Type.Union([Type.Integer(), Type.String()], { pattern: '%$' })],
-    ['not', Type.Union([Type.String(), Type.Null()], { not: { enum: ['a'] } })],
-    ['maxProperties', Type.Union([a, b], { maxProperties: 1 })],
-    ['required', Type.Union([a, b], { required: ['a'] })],
-    ['additionalProperties', Type.Intersect([a, b], { additionalProperties: true })],
-    ['enum', Type.Unsafe({ type: ['string', 'null'], enum: ['a', null] })],
-  ])('warns that the CRD drops %s', (keyword, field) => {
-    expect(warningsOf(() => define(field))).toEqual([expect.stringContaining(`spec.field: the CRD drops ${keyword} `)]);
-  });
-
-  it.each<[string, TSchema]>([
-    ['a limit on a member', Type.Union([Type.Integer({ maximum: 5 }), Type.Null()], { default: 1, description: 'a' })],
-    ['a repeated limit', Type.Union([Type.Number({ exclusiveMinimum: 0 }), Type.Null()], { exclusiveMinimum: 0 })],
-    ['a limit on literals', Type.Union([Type.Literal('a'), Type.Literal('b')], { maxLength: 10 })],
-    ['the format of an int-or-string', Type.Union([Type.Integer(), Type.String()], { format: 'int-or-string' })],
-    ['a closed intersection', Type.Intersect([a, b], { additionalProperties: false, required: ['b'] })],
-    ['an open intersection', Type.Intersect([a, b], { 'x-kubernetes-preserve-unknown-fields': true })],
-    ['limits beside a type list', Type.Unsafe({ type: ['string', 'null'], maxLength: 3, not: { enum: ['a'] } })],
-    [
-      'the types of Kubernetes',
-      Type.Object({ a: IntOrString({ maximum: 5 }), b: Quantity(), c: PodTemplate({ strict: true }) }),
-    ],
-  ])('does not warn of %s', (_name, field) => {
-    expect(warningsOf(() => define(field))).toEqual([]);
-  });
-
-  it('does not advise moving maxProperties from a member to the union', () => {
-    const limited = Type.Object({ c: Type.String() }, { maxProperties: 1 });
-    expect(() => define(Type.Union([a, limited]))).toThrow('cannot be kept; check the value with .validate()');
-  });
+it('does not advise moving maxProperties from a member to the union', () => {
+  const spec = Type.Union([Type.Object({ a: Type.String() }), Type.Object({ b: Type.String() }, { maxProperties: 1 })]);
+  expect(() => customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec })).toThrow(
+    'cannot be kept; check the value with .validate()',
+  );
 });
 
 describe('an admission rule', () => {

@@ -33,7 +33,7 @@ export interface CustomResource<T extends KubeObject, Others = Record<never, nev
   readonly group: string;
   /** Whether the kind has the status subresource. It does if it has a status schema. */
   readonly statusSubresource: boolean;
-  /** Likely mistakes that the API server accepts. The lint of a bundle reports them, too. */
+  /** Likely mistakes in the CRD, which the API server ignores, misreads or rejects. The lint of a bundle reports them, too. */
   readonly warnings: readonly Problem[];
   /** The `up` and `down` functions of other versions, by version. An operator of this kind serves them as a conversion webhook. */
   readonly conversions?: Readonly<Record<string, VersionConversion>>;
@@ -51,8 +51,9 @@ export type ObjectOf<K extends { readonly '~object'?: unknown }> = NonNullable<K
 /**
  * Defines a custom resource.
  *
- * Guarantees: every constraint of the schemas is either enforced by the API server as written or reported; the
- * CRD passes the API server's structural checks; nothing is installed.
+ * Guarantees: each keyword that reaches this call is in the CRD, or is reported; the CRD passes the API server's structural checks;
+ * nothing is installed. TypeBox drops some keywords before this call, and the API server reads some differently; the reference of
+ * schemas lists both.
  * @throws BuilderError listing every problem of schemas, names, columns and subresources with path and fix
  *
  * @example

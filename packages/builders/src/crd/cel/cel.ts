@@ -21,7 +21,10 @@ export function cel(rule: string, options: Omit<ValidationRule, 'rule'> = {}): V
   return { rule, ...optionsOf(options, 'cel()') };
 }
 
-/** A copy of `schema` that also has to satisfy `rules`; the argument stays as it is. */
+/**
+ * A copy of `schema` that also has to satisfy `rules`; the argument stays as it is. Call it last: `Type.Omit`, `Type.Partial` and
+ * TypeBox's other transforms drop the rules of their argument, without a warning.
+ */
 export function withRules<T extends TSchema>(schema: T, ...rules: readonly ValidationRule[]): T {
   if (!isJsonSchema(schema)) throw refusal('withRules()', `${show(schema)} is not a schema; pass the schema first`);
   for (const rule of rules) {

@@ -1,12 +1,13 @@
 /**
  * What the API server ignores or rejects in a well-formed CRD: unknown formats are documentation only, as is a default of null; steps
- * with a fraction fail; CEL rules that could cost too much (10 million per rule, 100 million per version) or name unknown fields are rejected;
- * fields that a version lacks are lost; and columns of fields that do not exist stay empty.
+ * and bounds with a fraction fail; CEL rules that could cost too much (10 million per rule, 100 million per version), name unknown fields
+ * or check a value without a type are rejected; fields that a version lacks are lost; and columns of fields that do not exist stay empty.
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#resource-use-by-validation-functions
  */
 import type { Problem } from '../../builder-error.ts';
 import type { CrdVersion, CustomResourceDefinition } from '../custom-resource-definition.ts';
+import { fractionalBounds } from './fractional-bounds.ts';
 import { lostFields } from './lost-fields.ts';
 import { ruleCost, surveyRule } from '../cel/rule-cost.ts';
 import type { StructuralSchema } from '../schema/structural-schema.ts';
@@ -67,6 +68,7 @@ class Survey {
       const message = `multipleOf ${schema.multipleOf} fails for whole numbers in the API server; count in smaller units`;
       this.warnings.push({ code: 'CRD_BOUND', path, message });
     }
+    for (const message of fractionalBounds(schema)) this.warnings.push({ code: 'CRD_BOUND', path, message });
     if (schema.default === null) {
       const message = 'the API server ignores a default of null; use Type.Optional instead';
       this.warnings.push({ code: 'CRD_DEFAULT', path, message });
@@ -87,8 +89,14 @@ class Survey {
 
   #visitRules(schema: StructuralSchema, { path, times, isRoot }: Place): void {
     const rules = schema['x-kubernetes-validations'] ?? [];
-    const self = rules.length === 0 ? undefined : valueSize(schema, isRoot);
-    if (self === undefined) return;
+    if (rules.length === 0) return;
+    const self = valueSize(schema, isRoot);
+    if (self === undefined) {
+      const message =
+        'the API server rejects a CRD with a rule or key pattern on values without a type; give them a type, or use .validate()';
+      this.warnings.push({ code: 'CRD_CEL', path, message });
+      return;
+    }
     const count = countOf(self, times);
     for (const [index, { rule, messageExpression }] of rules.entries()) {
       const { cost: once, unknownFields } = surveyRule(rule, self);

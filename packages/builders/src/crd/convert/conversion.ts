@@ -1,8 +1,7 @@
 /**
  * The state of one conversion from TypeBox to a structural schema: where we are, what went wrong, which names are known.
  *
- * A converter never throws and never drops a constraint in silence: it reports a problem and returns {@link unknownSchema}, so
- * that one run finds every problem.
+ * A converter never throws: it reports a problem and returns {@link unknownSchema}, so that one run finds every problem.
  */
 import type { CrdProblemCode } from '../crd-problem.ts';
 import type { JsonSchema } from '../schema/schema-marks.ts';
@@ -16,7 +15,7 @@ export interface Conversion {
   readonly validation: (schema: unknown, base: StructuralSchema, path: string) => ValueValidation;
   /** Records a problem and stands in for the schema that could not be converted. */
   readonly reject: (code: CrdProblemCode, path: string, message: string) => StructuralSchema;
-  /** Reports a rule or default that the CRD cannot keep, where an error would stop a working program. */
+  /** Reports a constraint that the CRD cannot keep, where an error would stop a working program. */
   readonly warn: (path: string, message: string) => void;
   /** Converts the target of a reference, rejecting cycles. */
   readonly reference: (schema: JsonSchema, path: string) => StructuralSchema;

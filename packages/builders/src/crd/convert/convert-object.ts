@@ -4,7 +4,7 @@ import { assignSet, type Conversion } from './conversion.ts';
 import { isJsonSchema, isOptional, type JsonSchema } from '../schema/schema-marks.ts';
 import { re2Problem } from './re2-pattern.ts';
 import { sizeLimit } from './size-limit.ts';
-import type { StructuralSchema } from '../schema/structural-schema.ts';
+import type { StructuralSchema, ValidationRule } from '../schema/structural-schema.ts';
 
 /** Key patterns that TypeBox uses for "any string". */
 const anyKey = new Set(['^.*$', '.*', '']);
@@ -75,9 +75,13 @@ function convertMap(result: StructuralSchema, values: unknown, path: string, con
 function restrictKeys(result: StructuralSchema, pattern: string, path: string, conversion: Conversion): void {
   const problem = re2Problem(pattern);
   if (problem !== undefined) conversion.reject('CRD_PATTERN', path, `key pattern ${pattern}: ${problem}`);
-  const rule = `self.all(key, key.matches(${celString(pattern)}))`;
-  const message = `keys must match ${pattern}`;
-  result['x-kubernetes-validations'] = [{ rule, message }];
+  result['x-kubernetes-validations'] = keyRules(pattern);
+}
+
+/** The rules that enforce a key pattern. */
+export function keyRules(pattern: string): ValidationRule[] {
+  if (anyKey.has(pattern)) return [];
+  return [{ rule: `self.all(key, key.matches(${celString(pattern)}))`, message: `keys must match ${pattern}` }];
 }
 
 /** A CEL string literal; JSON's escapes are a subset of CEL's. */

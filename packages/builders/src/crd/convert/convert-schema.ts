@@ -2,8 +2,10 @@
  * From a TypeBox schema to a structural schema: dispatch by shape, then the keywords that all types share.
  *
  * TypeBox schemas are plain JSON objects at run time, so this reads JSON Schema and needs no library. The rule is
- * "exactly or not at all": what the API server could not enforce as written is a problem with a path and a fix.
+ * "exactly or not at all": what the API server could not enforce as written is a problem with a path and a fix. Afterwards the
+ * account warns of each keyword that a converter has dropped.
  */
+import { account } from '../account/account.ts';
 import { type Conversion, unknownSchema } from './conversion.ts';
 import { convertArray } from './convert-array.ts';
 import { convertIntersection, mergeSchemas } from './convert-intersection.ts';
@@ -13,7 +15,6 @@ import { convertUnion } from './convert-union.ts';
 import { convertValidation } from './convert-validation.ts';
 import { convertValues, intOrString, withDeclaredType } from './convert-values.ts';
 import type { CrdProblemCode } from '../crd-problem.ts';
-import { warnOfDroppedKeywords } from './dropped-keywords.ts';
 import { commonKeywords, extensionKeywords, rejectedKeywords, strippedKeywords, typeKeywords } from './keyword.ts';
 import { clientOnlyMark, isJsonSchema, type JsonSchema, kindMark, listedValues } from '../schema/schema-marks.ts';
 import { showValue, textOf } from '../show-value.ts';
@@ -63,7 +64,9 @@ export function convertSchema(
     warn,
     reference: (inner, innerPath) => convertReference(inner, innerPath, { conversion, scopes, active }),
   };
-  return conversion.schema(schema, path);
+  const converted = conversion.schema(schema, path);
+  if (problems.length === 0) account(schema, converted, path, warn);
+  return converted;
 }
 
 interface ReferenceState {
@@ -102,11 +105,7 @@ function convertNode(schema: unknown, path: string, conversion: Conversion): Str
   rejectKeywords(schema, path, conversion);
   if ('$ref' in schema) return conversion.reference(schema, path);
   const members = soleCombination(schema);
-  if (members !== undefined) {
-    const combined = withCommon(combine(schema, members, path, conversion), schema, path, conversion);
-    warnOfDroppedKeywords(schema, schema[members] as readonly unknown[], combined, path, conversion);
-    return combined;
-  }
+  if (members !== undefined) return withCommon(combine(schema, members, path, conversion), schema, path, conversion);
   const converted = convertTyped(schema, path, conversion);
   return withCommon(withCombinations(converted, schema, path, conversion), schema, path, conversion);
 }
@@ -252,9 +251,7 @@ function convertTypeList(
 ): StructuralSchema {
   const { type: _types, title: _title, description: _description, default: _default, ...rest } = schema;
   const members = types.map((type) => (type === 'null' ? { type } : onlyKeywordsOf(rest, textOf(type))));
-  const converted = convertUnion(members, path, conversion);
-  warnOfDroppedKeywords(schema, members, converted, path, conversion);
-  return converted;
+  return convertUnion(members, path, conversion);
 }
 
 function onlyKeywordsOf(schema: JsonSchema, type: string): JsonSchema {

@@ -1,0 +1,40 @@
+/** A field that excludes other fields must exist, and must have no default. */
+import { freeForm } from '../cel/cel.ts';
+import type { Conversion } from '../convert/conversion.ts';
+import type { StructuralSchema, ValidationRule, ValueValidation } from '../schema/structural-schema.ts';
+import { pruneValue } from '../schema/structural-value.ts';
+import { childrenOf, listOf } from './schema-parts.ts';
+
+export function warnOfExclusions(schema: StructuralSchema, path: string, warn: Conversion['warn']): void {
+  const rules = listOf(schema['x-kubernetes-validations']) as readonly ValidationRule[];
+  const restrictions = [schema, ...rules.flatMap((rule) => freeForm(rule) ?? [])];
+  for (const name of new Set(restrictions.flatMap((restriction) => exclusiveNames(restriction, false)))) {
+    if (schema.properties?.[name]?.default !== undefined) {
+      const problem = 'this default is always set, so the API server rejects each choice that excludes the field';
+      warn(`${path}.${name}`, `${problem}. Make the field optional, and apply the default in code`);
+    } else if (isPruned(name, schema)) {
+      warn(path, `a rule names "${name}", which the schema does not have. Correct the name, or add the field`);
+    }
+  }
+  for (const child of childrenOf({ ...schema }))
+    warnOfExclusions(child.schema as StructuralSchema, path + child.step, warn);
+}
+
+/** The fields that a `not` requires, and those that are a whole branch of a `oneOf`. */
+function exclusiveNames(restriction: ValueValidation, isNegated: boolean): string[] {
+  const { required = [], not, allOf = [], anyOf = [], oneOf = [] } = restriction;
+  const ofBranches = oneOf.flatMap((branch) => (Object.keys(branch).length === 1 ? soleName(branch) : []));
+  return [
+    ...(isNegated ? required : ofBranches),
+    ...[...allOf, ...anyOf, ...oneOf].flatMap((inner) => exclusiveNames(inner, isNegated)),
+    ...(not === undefined ? [] : exclusiveNames(not, !isNegated)),
+  ];
+}
+
+function soleName({ required = [] }: ValueValidation): string[] {
+  return required.length === 1 ? required : [];
+}
+
+function isPruned(name: string, schema: StructuralSchema): boolean {
+  return Object.keys(pruneValue({ [name]: true }, schema) as object).length === 0;
+}
