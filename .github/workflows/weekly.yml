@@ -25,6 +25,7 @@ jobs:
           - sim -- runtime --runs 5000
           - sim -- runtime --kinds --runs 2000
           - sim -- writes --runs 500
+          - sim -- writes --mutators --runs 500
           - sim -- admission --runs 2000
           - sim -- versions --runs 2000
           - sim -- deploy --runs 1000

@@ -5,12 +5,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { anyChange, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
 import { type ApiAccess, ApiClient } from '../../../packages/apiserver/test/harness/api-client.ts';
 import { RunningOperator } from '../../../packages/operator-core/test/running-operator.ts';
+import type { TestCluster } from '../../../packages/apiserver/test/harness/test-cluster.ts';
 import { omitEmptyLabels, serveOmitEmptyWebhook } from '../omit-empty-webhook.ts';
 import { crd, group, kinds, manager } from './kinds.ts';
 
 export interface Cluster {
   readonly access: ApiAccess;
   readonly kubeconfig: string;
+}
+
+export function accessTo({ api, kubeconfig }: TestCluster): Cluster {
+  return { access: { url: api.url, ca: api.ca, token: api.token() }, kubeconfig };
 }
 
 const requestChannel = 'undici:request:create';

@@ -3,7 +3,8 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 import { startApiServer } from '@k8sop/apiserver';
 import { CustomResourceDefinition, MutatingWebhookConfiguration } from '@k8sop/builders/kinds';
 import { type AnyKind, type ClusterAuth, HttpKubeClient } from '@k8sop/runtime';
-import { type OmitEmptyWebhook, serveOmitEmptyWebhook } from '../../omit-empty-webhook.ts';
+import type { MutatingWebhook } from '../../mutating-webhook.ts';
+import { serveOmitEmptyWebhook } from '../../omit-empty-webhook.ts';
 import { authOf } from '../restarting-operator.ts';
 import { type Commit, CommitLog } from './commit-log.ts';
 import { crds, group, kinds } from './kinds.ts';
@@ -70,7 +71,7 @@ export async function realCluster(access: Parameters<typeof authOf>[0]): Promise
   };
 }
 
-async function install(auth: ClusterAuth, { configuration }: OmitEmptyWebhook): Promise<HttpKubeClient> {
+async function install(auth: ClusterAuth, { configuration }: MutatingWebhook): Promise<HttpKubeClient> {
   const client = new HttpKubeClient({ auth });
   const signal = AbortSignal.timeout(120_000);
   await client.apply(MutatingWebhookConfiguration as AnyKind, configuration, { fieldManager: 'model', signal });
