@@ -31,6 +31,11 @@ const workload = (app: string) => ({
   selector: { matchLabels: { app } },
   template: { metadata: { labels: { app } }, spec: pod },
 });
+const withToken = (automountServiceAccountToken: boolean | null) => {
+  const { selector, template } = workload('api');
+  const spec = { containers: [{ name: 'app', image: 'app:1' }], automountServiceAccountToken };
+  return [kinds.Deployment, 'api', { spec: { selector, template: { ...template, spec } } }] as const;
+};
 const job = { template: { spec: { ...pod, restartPolicy: 'Never' } } };
 const service = { selector: { app: 'web' }, ports: [{ port: 80 }] };
 const subjects = [{ kind: 'ServiceAccount', name: 'park' }];
@@ -40,6 +45,7 @@ const children: readonly (readonly [kind: AnyKind, name: string, content: object
   [kinds.ConfigMap, 'park', { data: { mode: 'fast' } }],
   [kinds.Secret, 'park', { stringData: { token: 'a-long-token' } }],
   [kinds.Deployment, 'web', { spec: workload('web') }],
+  withToken(null),
   [kinds.DaemonSet, 'agent', { spec: workload('agent') }],
   [
     kinds.StatefulSet,
@@ -82,10 +88,10 @@ const children: readonly (readonly [kind: AnyKind, name: string, content: object
   ],
 ];
 
-function release(version: string, onReconciled = (): void => {}): Operator<AnyKind, never> {
+function release(version: string, onReconciled = (): void => {}, applied = children): Operator<AnyKind, never> {
   return new Operator<AnyKind>(Park)
     .reconcile(async (ctx) => {
-      for (const [{ apiVersion, kind }, name, content] of children) {
+      for (const [{ apiVersion, kind }, name, content] of applied) {
         await ctx.apply({ apiVersion, kind, metadata: { name, labels: { release: version } }, ...content });
       }
       onReconciled();
@@ -125,4 +131,10 @@ it('finds only the label that a release changes in every child', { timeout: 120_
     ({ subject, fields }) => `${subject?.kind} ${subject?.name}: ${fields.map(({ path }) => path).join()}`,
   );
   expect(changed.sort()).toEqual(children.map(([{ kind }, name]) => `${kind} ${name}: metadata.labels.release`).sort());
+});
+
+it('predicts the restart of pods whose false is owned but not stored', { timeout: 120_000 }, async () => {
+  const { findings } = await simulate(release('1', undefined, [withToken(false)]), snapshot, { horizonMs: 1_000 });
+  const fields = [{ path: 'spec.template.spec.automountServiceAccountToken', after: false }];
+  expect(findings).toMatchObject([{ action: 'restarts', subject: { kind: 'Deployment', name: 'api' }, fields }]);
 });
