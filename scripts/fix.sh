@@ -4,7 +4,7 @@ set -eu
 
 buf format -w proto
 buf generate
-for generator in error-reference option-reference command-reference builder-reference api-report; do
+for generator in error-reference warning-reference option-reference command-reference builder-reference api-report; do
   node "scripts/docs/$generator.ts" --write
 done
 vitest run metric-reference --update

@@ -49,12 +49,10 @@ const sources: readonly { title: string; file: string; text: string }[] = [
 
 /** Codes with their meaning, from lines such as `| 'CODE' // meaning`. */
 export function codesOf(source: string): { code: string; meaning: string }[] {
-  return [...source.matchAll(/^\s*\|\s*'([A-Z][A-Z0-9_]+)';?\s*;?\s*\/\/ (.*)$/gm)].map(
-    ([, code = '', meaning = '']) => ({
-      code,
-      meaning,
-    }),
-  );
+  return [...source.matchAll(/^\s*\|\s*'([A-Z][\w/-]+)';?\s*;?\s*\/\/ (.*)$/gm)].map(([, code = '', meaning = '']) => ({
+    code,
+    meaning,
+  }));
 }
 
 export function errorReference(): string {

@@ -247,12 +247,13 @@ it.each([
   expect(() => builder.toJSON()).toThrow('Anywhere() and a peer');
 });
 
-it('warns once for each message, whatever the names of objects and labels, and never in unchecked()', () => {
+it('warns once for each object, and never in unchecked()', () => {
   const warnings = captureWarnings();
   role.rule(secrets.resourceNames([])).unchecked();
-  for (const name of ['a', 'b']) new NetworkPolicy(name).podSelector({ [name]: missing }).toJSON();
+  for (const name of ['a', 'b', 'a']) new NetworkPolicy(name).podSelector({ [name]: missing }).toJSON();
   expect(warnings).toEqual([
     'NetworkPolicy "a": .podSelector() got an undefined label, so the selector matches every value of it (a). To select no pod, omit the policy; to match all, omit the label, or pass {}',
+    expect.stringMatching(/^NetworkPolicy "b": /),
   ]);
 });
 

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
-import { copyFile, cp, mkdir, readdir, readFile } from 'node:fs/promises';
+import { copyFile, cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -337,6 +337,26 @@ describe('the installed package k8sop', () => {
 
     it("continues in the README with the project's tests and k8sop dev", async () => {
       expect(await quickStart()).toMatch(/\nnpm install\nnpm test\nnpm run dev$/);
+    });
+
+    it('fails its tests on a warning, and passes with the switch that the failure names', async () => {
+      const copy = join(folder(), 'warned'); // it finds the packages in the folder above
+      await cp(join(folder(), 'src'), join(copy, 'src'), { recursive: true });
+      await using _removal = { [Symbol.asyncDispose]: () => rm(copy, { recursive: true }) };
+      const edited = async (file: string, from: string, to: string): Promise<void> =>
+        writeFile(join(copy, file), (await readFile(join(folder(), file), 'utf8')).replace(from, to));
+      await edited('src/operator.ts', '.owns(Deployment, Service)', '.owns(Deployment)');
+      await mkdir(join(copy, 'test'));
+      await edited('test/operator.test.ts', "rights: 'manifests'", "rights: 'all'");
+      const test = () => run(copy, '../node_modules/.bin/vitest', 'run', '--testNamePattern=turns a');
+
+      await edited('vitest.config.ts', '', '');
+      const { code, stderr } = await test();
+      expect(code).toBe(1);
+      expect(stderr).toMatch(/K8SOP_KIND_NOT_OWNED: .*declare it with owns\(\)/);
+      const option = String(/'--disable-warning=K8SOP_\w+'/.exec(stderr));
+      await edited('vitest.config.ts', 'execArgv: []', `execArgv: [${option}]`);
+      expect(await test()).toMatchObject({ code: 0 });
     });
 
     developmentSteps(folder);

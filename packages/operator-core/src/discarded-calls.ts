@@ -68,7 +68,7 @@ export function warnOfDiscardedCalls(specs: readonly DeployedSpec[], process: Pr
       const problem = `${name} has no effect, because it returns a new copy, and this process does not use that copy`;
       const remedy =
         'Chain the call, or run its result. If that copy is a variant, make it only in the module or branch that runs it';
-      warnOnce('K8SOP_DISCARDED_CALL', problem, `${settings.name}: ${problem}. ${remedy}`);
+      warnOnce('K8SOP_DISCARDED_CALL/unused-copy', problem, `${settings.name}: ${problem}. ${remedy}`);
     }
   }
 }

@@ -42,6 +42,7 @@ function mayShareNamespace({ namespaces: a }: OperatorSpec, { namespaces: b }: O
 }
 
 const sharedHandlers: LostLimit = {
+  name: 'K8SOP_LOST_LIMIT/unselected-handlers',
   problem:
     '.selector() does not limit .validate(fn) and .defaults(fn), so they also get the objects of the other controllers of this kind',
   remedy:
@@ -50,6 +51,7 @@ const sharedHandlers: LostLimit = {
 };
 
 const ruleWithoutLabels: LostLimit = {
+  name: 'K8SOP_LOST_LIMIT/unselected-rule',
   problem:
     '.selector() does not limit .validate(kind, …) and .mutate(kind, …), so they also get the objects that it excludes',
   remedy:
@@ -60,6 +62,7 @@ const ruleWithoutLabels: LostLimit = {
 export function namespaceLimits(names: readonly unknown[]): readonly OperatorLimit[] {
   const remedy = 'Pass one name per argument. To watch nothing, do not run the operator; to watch all, omit the call';
   const noName: OperatorLimit = {
+    name: 'K8SOP_LOST_LIMIT/no-namespaces',
     problem: '.namespaces() got no name, so the operator acts in all namespaces',
     remedy,
     isLost: ({ namespaces, namespaceSelector }) => namespaces.length === 0 && namespaceSelector === undefined,
@@ -68,6 +71,7 @@ export function namespaceLimits(names: readonly unknown[]): readonly OperatorLim
   return names
     .filter((name) => typeof name !== 'string' || !isDnsLabel(name))
     .map((name) => ({
+      name: 'K8SOP_LOST_LIMIT/invalid-namespace',
       problem: name
         ? '.namespaces() got a value that is no name of a namespace, so the operator reconciles nothing there'
         : '.namespaces() got an empty value, as from an unset variable, so the operator watches all namespaces or none',
@@ -79,6 +83,7 @@ export function namespaceLimits(names: readonly unknown[]): readonly OperatorLim
 
 export function selectorLimits(labels: string | undefined): readonly OperatorLimit[] {
   const noSelector: OperatorLimit = {
+    name: 'K8SOP_LOST_LIMIT/no-selector',
     problem: '.selector() got no selector, so the operator reconciles every object of its kind',
     remedy: 'To reconcile nothing, do not run the operator; to reconcile all, omit the call',
     isLost: selectsAll,
@@ -115,6 +120,7 @@ export function replacedNamespaceSelectorLimits(earlier = ''): readonly Operator
 
 function droppedKey(call: string, key: string, isLost: OperatorLimit['isLost']): OperatorLimit {
   return {
+    name: 'K8SOP_LOST_LIMIT/replaced-selector',
     problem: `a second ${call} has replaced the first and dropped one of its keys, so the operator reconciles objects that the first excludes`,
     detail: key,
     remedy: 'Repeat that requirement in the last call, after a comma; to do without it, omit the first call',
@@ -141,7 +147,8 @@ function fieldKeysOf(selector: string): readonly string[] {
 
 export function useLimits(target: string, options: { readonly names?: readonly string[] }): readonly OperatorLimit[] {
   if (!('names' in options) || [...(options.names ?? [])].some((name) => name !== undefined)) return [];
-  const limit = {
+  const limit: OperatorLimit = {
+    name: 'K8SOP_LOST_LIMIT/no-used-names',
     problem: '.uses() got no name in its option names, so it grants every object of the kind',
     detail: target,
     remedy: 'To grant nothing, omit the call; to grant all, omit the option',

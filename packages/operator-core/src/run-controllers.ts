@@ -26,6 +26,7 @@ import {
   systemRandom,
   unfailingLogger,
 } from '@k8sop/runtime';
+import { logWarning } from '@k8sop/runtime/internal';
 import { hasWebhooks, readWebhookEnvironment, type RunningWebhooks, type WebhookEnvironment } from '@k8sop/webhooks';
 import { type OperatorEnvironment, readEnvironment } from './env.ts';
 import { CrdSchemaCheck } from './crd-schema-check.ts';
@@ -121,10 +122,12 @@ function warnOfIneffectiveCalls(
 ): void {
   if (ignoredCalls.length > 0) {
     const message = "a Manager ignores an operator's process settings; configure the Manager instead";
-    logger.warn(message, { controller, calls: ignoredCalls });
+    logWarning(logger, 'K8SOP_IGNORED_SETTING', message, { controller, calls: ignoredCalls });
   }
-  for (const call of new Set(replacedCalls))
-    logger.warn(`only the last ${call} runs; call it once, with a handler that does all the steps`, { controller });
+  for (const call of new Set(replacedCalls)) {
+    const message = `only the last ${call} runs; call it once, with a handler that does all the steps`;
+    logWarning(logger, 'K8SOP_REPLACED_HANDLER', message, { controller });
+  }
 }
 
 interface SharedPorts {

@@ -2,7 +2,7 @@
 import type { Report } from '../builder-error.ts';
 import type { V1RuleWithOperations } from '../gen/admissionregistration.k8s.io/v1.ts';
 import { listOf, optionsOf } from '../guard-calls.ts';
-import { warnOnce } from '../limits/strict.ts';
+import { warnOnce } from '../warnings/warn.ts';
 
 /** The operation of an admission request. */
 export type AdmissionOperation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT' | '*';
@@ -51,11 +51,15 @@ function warnOfImpossibleNames({ apiGroups = [], resources = [] }: V1RuleWithOpe
   if (apiGroups.length > 0 && apiGroups.every((group) => /^(core|v1)$|\//.test(group))) {
     const problem = 'an admission rule never matches the API group';
     const remedy = "Write the group without a version, such as 'apps', or '' for the core group";
-    warnOnce('K8SOP_LOST_LIMIT', problem, `${problem} "${apiGroups[0]}". ${remedy}`);
+    warnOnce('K8SOP_LOST_LIMIT/admission-group', problem, `${problem} "${apiGroups[0]}". ${remedy}`);
   }
   const kind = resources.find((resource) => /^[^/]*[A-Z]/.test(resource));
   if (kind !== undefined) {
     const problem = 'an admission rule never matches the resource';
-    warnOnce('K8SOP_LOST_LIMIT', problem, `${problem} "${kind}". Write the lower-case plural, such as 'deployments'`);
+    warnOnce(
+      'K8SOP_LOST_LIMIT/admission-resource',
+      problem,
+      `${problem} "${kind}". Write the lower-case plural, such as 'deployments'`,
+    );
   }
 }

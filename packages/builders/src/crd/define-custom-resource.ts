@@ -1,6 +1,6 @@
 /** Assembles the CRD from the options; the caller checks it. */
 import type { Problem } from '../builder-error.ts';
-import { warnOnce } from '../limits/strict.ts';
+import { warnOnce } from '../warnings/warn.ts';
 import { withAffordableRules } from './cel/affordable-rules.ts';
 import { assignSet, type Conversion } from './convert/conversion.ts';
 import { type ConversionProblem, convertSchema } from './convert/convert-schema.ts';
@@ -29,7 +29,7 @@ export function defineCustomResource(options: AnyOptions): { crd: CustomResource
   const keepsStatus = options.status !== undefined && conversionsOf(options.versions) !== undefined;
   const warn: Conversion['warn'] = (path, problem) => {
     const message = `${kind} ${path}: ${problem}`;
-    warnOnce('K8SOP_LOST_LIMIT', message, message);
+    warnOnce('K8SOP_LOST_LIMIT/crd-constraint', message, message);
   };
   const versions = [
     versionOf(version, options, stored === version, '', problems, warn),

@@ -5,12 +5,15 @@ import { ClusterRoleBinding, PersistentVolumeClaim, RoleBinding, strict } from '
 describe('Kind.manifest()', () => {
   const template = new PersistentVolumeClaim('data', '1Gi').toJSON();
 
-  it('keeps the name of its body and warns once, also after strict()', () => {
+  it('keeps the name of its body and warns of each ignored name, also after strict()', () => {
     const warnings = captureWarnings();
     strict();
     const claims = ['data-0', 'data-1'].map((name) => PersistentVolumeClaim.manifest(name, template));
     expect(claims).toEqual([template, template]);
-    expect(warnings).toEqual([expect.stringMatching(/^PersistentVolumeClaim\.manifest\(\) .*"data", not "data-0"/)]);
+    expect(warnings).toEqual([
+      expect.stringMatching(/^PersistentVolumeClaim\.manifest\(\) .*"data", not "data-0"/),
+      expect.stringContaining('not "data-1"'),
+    ]);
   });
 
   it('keeps the kind of its body and warns', () => {

@@ -1,6 +1,6 @@
 /** A kind without a builder: its place in the API, its type, and a typed one-liner for its manifests. */
 import { optionsOf } from '../guard-calls.ts';
-import { warnOnce } from '../limits/strict.ts';
+import { warnOnce } from '../warnings/warn.ts';
 import type { Kind, KubeObject, ObjectMeta } from './kind.ts';
 
 /** Content of a manifest besides identity: everything but apiVersion, kind and `metadata.name`. */
@@ -43,11 +43,11 @@ export function manifestOf<T>(kind: Kind<T>, name: string, body: object = {}): T
 function warnOfOtherName(kind: string, name: string, kept: string): void {
   const problem = `${kind}.manifest() ignores its first argument, because the body has another metadata.name`;
   const remedy = "To keep the object, pass the body's name; to create a new object, remove the name from the body";
-  warnOnce('K8SOP_DISCARDED_CALL', problem, `${problem} ("${kept}", not "${name}"). ${remedy}`);
+  warnOnce('K8SOP_DISCARDED_CALL/manifest-name', problem, `${problem} ("${kept}", not "${name}"). ${remedy}`);
 }
 
 function warnOfOtherKind(kind: string, kept: string): void {
   const problem = `${kind}.manifest() returns another kind, because the body has the field kind`;
   const remedy = `To keep the object, call .manifest() of that kind; to create a ${kind}, remove apiVersion and kind from the body`;
-  warnOnce('K8SOP_DISCARDED_CALL', problem, `${problem} ("${kept}"). ${remedy}`);
+  warnOnce('K8SOP_DISCARDED_CALL/manifest-kind', problem, `${problem} ("${kept}"). ${remedy}`);
 }

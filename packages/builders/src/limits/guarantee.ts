@@ -2,7 +2,7 @@
  * Invariant `kept-or-warned`: the guarantee of a typed call holds in the finished object, or a warning names the way out. Edits run
  * after all typed calls, and `from()` derives nothing, so both can break a guarantee. No check changes the object or throws.
  */
-import type { LostLimit } from './strict.ts';
+import type { NamedLimit } from './strict.ts';
 
 /** A valid object, and how its builder made it. */
 export interface Outcome<T> {
@@ -18,7 +18,7 @@ export interface Outcome<T> {
   probe(this: void, change: (draft: T) => void, position?: number): T | undefined;
 }
 
-export type Violation = Pick<LostLimit, 'problem' | 'remedy' | 'detail'>;
+export type Violation = Pick<NamedLimit, 'name' | 'problem' | 'remedy' | 'detail'>;
 
 /** Returns undefined if the guarantee holds, or if the author has overridden it. */
 export type Guarantee<T> = (outcome: Outcome<T>) => Violation | undefined;

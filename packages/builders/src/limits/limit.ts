@@ -5,10 +5,10 @@
 import { canonical } from '../render/canonical.ts';
 import type { LostLimit } from './strict.ts';
 
-export interface Limit<T> extends LostLimit {
+export type Limit<T> = LostLimit & {
   /** `typed` is the object as the typed calls left it, before any edit. */
   isLost(this: void, finished: T, typed: Partial<T>): boolean;
-}
+};
 
 /** Selects the parts of an object that have one role, such as its rules, or its only selector. */
 export type PartsOf<T, P> = (object: Partial<T>) => readonly (P | undefined)[] | undefined;

@@ -19,6 +19,7 @@ export function labelLimits(
   argument: unknown,
 ): readonly Limit<V1LabelSelector>[] {
   return missingLabelsOf(argument).map((key) => ({
+    name: 'K8SOP_LOST_LIMIT/undefined-label',
     problem: `${name} got an undefined label, so the selector matches every value of it`,
     remedy: `${none}; to match all, omit the label, or pass {}`,
     detail: key,

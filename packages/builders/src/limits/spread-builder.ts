@@ -1,5 +1,5 @@
 /** A spread of `Labels`, `Annotations` or a `Selector` copies none of its entries. It copies a mark instead, which reveals the loss. */
-import { warnOnce } from './strict.ts';
+import { warnOnce } from '../warnings/warn.ts';
 
 /** The symbol is registered, because a process can hold several copies of this module. */
 const hasEntries = Symbol.for('k8sop.hasEntries');
@@ -14,7 +14,7 @@ export function warnOfSpread(value: unknown): void {
   const message =
     'a spread or Object.assign() of Labels, Annotations or a Selector has lost all its entries, so a selector can match too much. ' +
     'Write { ...labels.toRecord() }, or selector.insert(key, value)';
-  warnOnce('K8SOP_LOST_LIMIT', message, message);
+  warnOnce('K8SOP_LOST_LIMIT/spread-labels', message, message);
 }
 
 /** The same at any depth of a plain value. It follows no cycle, so that serialisation reports that. */

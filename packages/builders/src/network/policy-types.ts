@@ -16,6 +16,7 @@ export function enforcesTypedRules(type: PolicyType): Guarantee<V1NetworkPolicy>
   return ({ finished, probe }) => {
     if (isolates(finished, type) || !isolates(probe(isolateBoth), type)) return undefined;
     return {
+      name: 'K8SOP_LOST_LIMIT/policy-type-removed',
       problem: `an edit runs after the typed calls and removes ${type} from policyTypes, so the policy leaves all ${type.toLowerCase()} open`,
       remedy:
         'To enforce the rules, make the typed calls on NetworkPolicy.from(edited.toJSON()); to leave it open, set spec.policyTypes last',
@@ -32,6 +33,7 @@ export function enforcesEditedRules(type: PolicyType): Guarantee<V1NetworkPolicy
     if (type === 'Egress' && rules.length === 0) return undefined; // it isolates nothing without policyTypes either
     if (sameJson(rules, typed.spec?.[direction]) || !isolates(probe(isolateBoth, 0), type)) return undefined;
     return {
+      name: 'K8SOP_LOST_LIMIT/policy-type-missing',
       problem: `an edit sets spec.${direction}, but policyTypes lacks ${type}, so the policy leaves all ${direction} open`,
       remedy: `To enforce these rules, call .denyAll${type}() before that edit; to leave it open, set spec.policyTypes last`,
     };
@@ -49,6 +51,7 @@ export function removesEarlierRules(type: PolicyType): Guarantee<V1NetworkPolicy
     );
     if (probed === undefined || sameJson(probed.spec?.[direction], rules)) return undefined;
     return {
+      name: 'K8SOP_LOST_LIMIT/deny-all-after-edit',
       problem: `.denyAll${type}() does not remove the rules of an earlier edit, because edits run last`,
       remedy: 'To remove them, omit them from that edit; to keep them, move the call before the edit',
     };

@@ -21,6 +21,7 @@ function howToAllowNothing(direction: Direction): string {
 export function needsPeer(direction: Direction, call?: string): Limit<Rule> {
   const cause = call === undefined ? `a rule has no .${direction}…() call` : `${call} got undefined`;
   return {
+    name: 'K8SOP_LOST_LIMIT/no-peer',
     problem: `${cause}, and a rule without a peer allows all ${direction === 'from' ? 'sources' : 'destinations'}`,
     remedy: `${howToAllowNothing(direction)}; to allow all, call .${direction}Anywhere()`,
     byDefault: call === undefined ? 'silent' : 'warning',
@@ -53,6 +54,7 @@ function lacksPeers(rule: Rule): boolean {
 
 export function needsPort(direction: Direction, call: string): Limit<Rule> {
   return {
+    name: 'K8SOP_LOST_LIMIT/no-port',
     problem: `${call} got undefined, so the rule allows all ports`,
     remedy: `${howToAllowNothing(direction)}; to allow all ports, omit the call`,
     isLost: ({ ports }) => !ports?.length || ports.some(({ port }) => port === undefined),

@@ -27,6 +27,7 @@ export function staysRestricted<T extends KubeObject>(podPath: string, options: 
     const setting = settings.find((one) => paths.some((path) => path.includes(one)));
     if (setting === undefined) return undefined;
     return {
+      name: 'K8SOP_LOST_LIMIT/edit-after-restricted',
       problem: `edits run after .restricted(), and the edited pod breaks its rule for ${setting}`,
       detail: paths.filter((path) => path.includes(setting)).join(', '),
       remedy:

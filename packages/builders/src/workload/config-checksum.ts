@@ -18,6 +18,7 @@ export function keepsChecksum<T extends object>({ finished, typed, probe }: Outc
   const isMapReplaced = checksumOf(probed) === undefined && annotationOf(probed, marker) === undefined;
   if (!isEarlierEdit && !isMapReplaced) return undefined;
   return {
+    name: 'K8SOP_LOST_LIMIT/checksum-overwritten',
     problem: `an edit overwrites the pod annotation ${checksumAnnotation} of .restartOnChange(), so new content restarts nothing`,
     remedy:
       'Replace the edit with .podAnnotations() before .restartOnChange(), which restarts the pods once; to restart nothing, omit .restartOnChange()',
@@ -28,6 +29,7 @@ export function keepsChecksum<T extends object>({ finished, typed, probe }: Outc
 export function unhashedStringData<T extends object>({ finished, typed }: Outcome<T>): Violation | undefined {
   if (checksumOf(finished) !== checksumOf(typed)) return undefined;
   return {
+    name: 'K8SOP_LOST_LIMIT/unhashed-string-data',
     problem: ".restartOnChange() ignores a Secret's field stringData, so a new value there restarts nothing",
     remedy:
       'Move the values to .data(); if they are random or salted, leave that Secret out of the call. Either change restarts the pods once',

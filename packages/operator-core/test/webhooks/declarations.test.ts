@@ -20,7 +20,11 @@ describe('.selector()', () => {
 
   it.each([
     ['warns beside a rule without labels', () => pods().selector('inject'), warning],
-    ['warns if two controllers of a kind have handlers', () => besideValidator(sites('b').validate(admit)), warning],
+    [
+      'warns of both if two controllers of a kind have handlers',
+      () => besideValidator(sites('b').validate(admit)),
+      [...warning, ...warning],
+    ],
     ['is quiet beside a rule with labels', () => pods({ labels: 'inject' }).selector('inject'), []],
     [
       'is quiet if it limits a controller, whose label a rule may set',

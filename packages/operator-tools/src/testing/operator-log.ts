@@ -1,4 +1,5 @@
 /** Keeps the newest reconciles, warnings and errors of an operator, to explain why a condition was not met. */
+import type { WarningName } from '@k8sop/builders/internal';
 import { type LogFields, type Logger, redactFields, silentLogger } from '@k8sop/runtime';
 
 const maxLines = 5;
@@ -24,7 +25,7 @@ export class OperatorLog {
   /** Controllers that have logged their start. */
   leadingCount = 0;
   /** Called with each line that has a warning's code. */
-  onCoded: ((code: `K8SOP_${string}`, line: string) => void) | undefined;
+  onCoded: ((code: WarningName, line: string) => void) | undefined;
   #newest: readonly string[] = [];
   #reconciles: readonly ReconcileLine[] = [];
 
@@ -63,7 +64,7 @@ export class OperatorLog {
   #passOnCoded(msg: string, fields: LogFields | undefined): void {
     const code = fields?.['code'];
     if (typeof code !== 'string' || !code.startsWith('K8SOP_')) return;
-    this.onCoded?.(code as `K8SOP_${string}`, describeLine(msg, { ...fields, code: undefined }));
+    this.onCoded?.(code as WarningName, describeLine(msg, { ...fields, code: undefined }));
   }
 
   #listen(next: Logger, context: LogFields): Logger {

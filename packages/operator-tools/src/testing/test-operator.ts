@@ -4,7 +4,7 @@
  */
 import { emitWarning } from 'node:process';
 import type { ApiServer } from '@k8sop/apiserver';
-import { warnOnce } from '@k8sop/builders/internal';
+import { type WarningName, warningsFailTests, warnOnce } from '@k8sop/builders/internal';
 import type { GoDuration } from '@k8sop/builders/syntax';
 import { type Manager, type Operator, partsOf } from '@k8sop/operator-core';
 import {
@@ -111,7 +111,7 @@ export async function testOperator<K extends AnyKind>(
   const cluster = await startTestCluster(first, options, new MovableClock(), {
     onChange: (change) => skippedCleanups.record(change),
   });
-  cluster.log.onCoded = (code, line) => warnOnce(code, line, line); // a test hides the log
+  cluster.log.onCoded = repeatAsProcessWarning; // a test hides the log
   const { t } = runOperator(cluster, first, operator, observer);
   if (options.rights !== undefined) return t;
   return {
@@ -121,6 +121,22 @@ export async function testOperator<K extends AnyKind>(
       warnOfMissingRbac(first, stopping.api, optionalReads);
     },
   };
+}
+
+/** Released tests may assert that they get no other warning, so a project has to ask for the other lines. */
+const alwaysRepeated: readonly WarningName[] = [
+  'K8SOP_CLEANUP_DOES_NOT_WAIT',
+  'K8SOP_DROPPED_STATUS',
+  'K8SOP_MISSING_STATUS',
+  'K8SOP_PRUNED_CHILD',
+  'K8SOP_REPEATED_INDEX',
+  'K8SOP_UNAWAITED_WRITE',
+  'K8SOP_UNHANDLED_REJECTION',
+  'K8SOP_ZERO_REPLICAS',
+];
+
+function repeatAsProcessWarning(name: WarningName, line: string): void {
+  if (warningsFailTests() || alwaysRepeated.includes(name)) warnOnce(name, line, line);
 }
 
 function warnOfMissingRbac(operator: object, api: ApiServer, optionalReads: OptionalReads): void {

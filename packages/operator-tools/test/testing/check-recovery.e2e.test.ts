@@ -523,7 +523,9 @@ describe('checkRecovery', { timeout: 120_000 }, () => {
   it('warns if the operator reconciles no object', async () => {
     using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
     await checkRecovery(idle.namespaces('other'), sizes(1), { only: 'down' });
-    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('reconciled no object'));
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('reconciled no object'), {
+      code: 'K8SOP_NOTHING_RECONCILED',
+    });
   });
 
   it('passes a workload that needs no rollout, because it is created after an outage', async () => {
@@ -550,6 +552,8 @@ describe('checkRecovery', { timeout: 120_000 }, () => {
     ).rejects.toThrow(/result\[\d\] .* exists/);
     using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
     await checkRecovery(withoutKey, scenario({ cloud: new AbortController() }), options);
-    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('cannot compare an object in the result'));
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('cannot compare an object in the result'), {
+      code: 'K8SOP_UNREADABLE_RESULT',
+    });
   });
 });

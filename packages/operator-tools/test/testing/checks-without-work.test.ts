@@ -38,7 +38,9 @@ describe('checkRecovery', () => {
   ])('warns if every reconcile fails %s', async (_, operator, scenario) => {
     using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
     await checkRecovery(operator, scenario, { only: 'down' });
-    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('db://app:***@db is down'));
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('db://app:***@db is down'), {
+      code: 'K8SOP_ALL_RECONCILES_FAIL',
+    });
   });
 
   it.each([
@@ -53,7 +55,7 @@ describe('checkRecovery', () => {
 });
 
 it.each([
-  ['shard=a', [[expect.stringContaining('reconciled no object')]]],
+  ['shard=a', [[expect.stringContaining('reconciled no object'), { code: 'K8SOP_NOTHING_RECONCILED' }]]],
   ['!shard', []],
 ])('checkSpecs warns only if the selector excludes the example: %s', async (selector, warnings) => {
   using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();

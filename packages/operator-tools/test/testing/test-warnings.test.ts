@@ -27,8 +27,8 @@ describe('a handler that throws', () => {
     using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
     const operator = new Operator(Site).reconcile(() => Promise.reject(error));
     await using t = await testOperator(operator, options);
-    for (const name of ['a', 'b']) await t.apply(Site.manifest(name, { spec: {} }));
-    await t.idle();
+    await t.apply(Site.manifest('a', { spec: {} }));
+    await t.advance('1m');
     expect(warn.mock.calls).toEqual(warnings);
   });
 

@@ -111,7 +111,7 @@ describe('a second selector', () => {
       const selectors = keysByCall.map((keys, index) => keys.map((key) => `${key} in (x,${index})`).join());
       await selectors.reduce((one, labels) => one[method](labels), sites()).manifests();
       const dropped = keysByCall.flat().filter((key) => !keysByCall.at(-1)?.includes(key));
-      expect(warnings).toEqual(dropped.slice(0, 1).map((key) => expect.stringContaining(`excludes (${key})`)));
+      expect(warnings).toEqual([...new Set(dropped)].map((key) => expect.stringContaining(`excludes (${key})`)));
     });
     await fc.assert(property, { numRuns: 30 });
   });

@@ -76,7 +76,7 @@ function visibleInformers(
 function warnOfForeignIndex({ name }: WebhookSpec, { kind }: AnyKind, index: string): void {
   const problem = `${name}: the index "${index}" of ${kind} is not this operator's, so it covers only the objects of the controller that declares it`;
   warnOnce(
-    'K8SOP_CACHE_READ',
+    'K8SOP_CACHE_READ/foreign-index',
     problem,
     `${problem}; declare it with .index(), which needs .reconcile(), or filter a list`,
   );
@@ -87,7 +87,11 @@ function warnIfDenied(informers: Informers, { name }: WebhookSpec): void {
   for (const { kind, state } of informers) {
     if (state.phase !== 'denied') continue;
     const problem = `${name}: a webhook read the cache of ${kind.kind}, which lacks objects or is stale`;
-    warnOnce('K8SOP_CACHE_READ', problem, `${problem}: ${state.message}; grant list and watch on ${state.resource}`);
+    warnOnce(
+      'K8SOP_CACHE_READ/denied-watch',
+      problem,
+      `${problem}: ${state.message}; grant list and watch on ${state.resource}`,
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 /** Checks what callers pass to both `checkRecovery` and `checkSpecs`. */
+import { warn } from '@k8sop/builders/internal';
 import { RuntimeError } from '@k8sop/runtime';
 import type { Outcome } from './cluster-history.ts';
 import { unreadable } from './comparable-tree.ts';
@@ -21,5 +22,5 @@ export function assertNames(option: string, value: unknown, example: string): vo
 export function warnOfUnreadableResult(check: string, { state }: Outcome): void {
   if (!JSON.stringify(state['result'] ?? null).includes(unreadable)) return;
   const fix = 'return its data, or a function that returns the data, or give it a toJSON method';
-  process.emitWarning(`${check} cannot compare an object in the result that has no public fields; ${fix}`);
+  warn('K8SOP_UNREADABLE_RESULT', `${check} cannot compare an object in the result that has no public fields; ${fix}`);
 }

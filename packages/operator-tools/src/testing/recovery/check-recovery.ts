@@ -1,5 +1,6 @@
 /** Runs a scenario without faults, then once with each fault, and compares the states in which the runs settle. */
 import { isDeepStrictEqual } from 'node:util';
+import { warn } from '@k8sop/builders/internal';
 import { type AnyKind, redactError, RuntimeError } from '@k8sop/runtime';
 import type { TestOptions } from '../test-cluster.ts';
 import type { OperatorSource, OperatorTest } from '../test-operator.ts';
@@ -112,7 +113,10 @@ export async function checkRecovery<K extends AnyKind>(
   const omitted = wanted.filter((fault) => !faults.includes(fault)).map(nameOf);
   if (omitted.length > 0 && options.budget === undefined) {
     const remedy = 'pass { budget: Infinity } to run all, or a number to accept a sample';
-    process.emitWarning(`checkRecovery injected a sample of ${faults.length} of ${wanted.length} faults; ${remedy}`);
+    warn(
+      'K8SOP_SAMPLED_FAULTS',
+      `checkRecovery injected a sample of ${faults.length} of ${wanted.length} faults; ${remedy}`,
+    );
   }
   return { writes: planned.writes.map(({ name }) => name), faults: faults.map(nameOf), inconclusive, omitted };
 }
@@ -223,7 +227,7 @@ class RecoveryCheck<K extends AnyKind> {
         "Keep a Job until the status has its result. If the Job is idempotent, pass { ignore: ['Job history'] }",
         `Repeat only this run: { only: '${nameOf(fault)}' }`,
       ];
-      process.emitWarning(lines.join('\n'), { code: 'K8SOP_REPEATED_JOB' });
+      warn('K8SOP_REPEATED_JOB', lines.join('\n'));
     }
   }
 
@@ -297,13 +301,14 @@ function warnOfFailingControllers({ handlers }: ScenarioRun): void {
   const problem = 'checkRecovery: all objects of a controller fail without any fault at the end of the scenario';
   const remedy = 'If that is intended, also leave an object that succeeds';
   for (const failure of handlers.controllerFailures)
-    process.emitWarning(`${problem}: ${describeFailure(failure)}. ${remedy}`);
+    warn('K8SOP_ALL_RECONCILES_FAIL', `${problem}: ${describeFailure(failure)}. ${remedy}`);
 }
 
 /** An operator that has only webhooks watches nothing. */
 function warnIfNothingReconciled({ handlers, log }: ScenarioRun): void {
   if (handlers.hasRun || log.watched.size === 0 || log.steps.length === 0) return;
-  process.emitWarning(
+  warn(
+    'K8SOP_NOTHING_RECONCILED',
     'checkRecovery: the operator reconciled no object; apply one in a namespace and with labels that it selects',
   );
 }

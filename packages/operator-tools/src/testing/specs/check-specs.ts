@@ -1,4 +1,5 @@
 /** Changes each field of a spec, and compares the changed object with a new one that has the same spec. */
+import { warn } from '@k8sop/builders/internal';
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { CustomResourceDefinition } from '@k8sop/builders/kinds';
 import { groupOf } from '@k8sop/builders/internal';
@@ -146,7 +147,8 @@ class SpecCheck<K extends AnyKind> {
       });
     warnOfUnreadableResult('checkSpecs', first.outcome);
     if (first.isIgnored)
-      process.emitWarning(
+      warn(
+        'K8SOP_NOTHING_RECONCILED',
         'checkSpecs: the operator reconciled no object; give the example a namespace and labels that it selects',
       );
     if (first.failures.length === 0) return;

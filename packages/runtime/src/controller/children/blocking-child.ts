@@ -6,7 +6,7 @@ import { type ConditionInput, conditionsOf } from '../../object/conditions.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
 import { refersToKind } from '../../object/owner-ref.ts';
-import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
+import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
 import { formatSelector } from '@k8sop/builders/syntax';
@@ -53,7 +53,7 @@ function warnOfMissingStatus({ spec, advice }: Ports, { child, waitsFor }: Block
   const owned = spec.owns.find(({ kind, metadataOnly }) => metadataOnly === true && refersToKind(kind, child));
   if (owned === undefined || 'status' in child) return;
   const message = 'Condition.readyAs got a child without its status; remove metadataOnly from its kind in .owns()';
-  advice.give(`status of ${kindId(child)}`, message, owned.kind, { code: 'K8SOP_MISSING_STATUS' });
+  advice.give('K8SOP_MISSING_STATUS', message, owned.kind);
 }
 
 function checkMissingCondition(
@@ -62,20 +62,16 @@ function checkMissingCondition(
   condition: ConditionInput,
   { child }: Blocker,
 ): ConditionInput {
-  const { clock, advice, logger } = ports;
+  const { clock, advice } = ports;
   const leftMs = Date.parse(child.metadata.creationTimestamp ?? '') + readyConditionTimeoutMs - clock.wallMs();
   if (leftMs > 0) {
     requeueAfter(ports, facts, leftMs + 1_000);
     return condition;
   }
-  if (advice.begins(`readiness ${child.apiVersion} ${child.kind}`)) {
-    const remedy = 'check that its controller runs, or judge it yourself with Condition.ready()';
-    logger.warn('Condition.readyAs cannot judge a child without a Ready condition', {
-      kind: child.kind,
-      object: keyTextOf(child),
-      remedy,
-    });
-  }
+  advice.give('K8SOP_NO_READY_CONDITION', 'Condition.readyAs cannot judge a child without a Ready condition', child, {
+    object: keyTextOf(child),
+    remedy: 'check that its controller runs, or judge it yourself with Condition.ready()',
+  });
   const message = `cannot judge ${child.kind} ${child.metadata.name}: it has no Ready condition`;
   return { ...condition, status: 'Unknown', reason: 'NoReadyCondition', message };
 }

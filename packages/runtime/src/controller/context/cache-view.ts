@@ -1,5 +1,5 @@
 /** Reads several informers of one kind as one cache, for map functions and webhooks. It sends no request, and warns of what it lacks. */
-import { warnOnce } from '@k8sop/builders/internal';
+import { type WarningName, warnOnce } from '@k8sop/builders/internal';
 import type { CachedListOptions, Informer } from '../../cache/informer.ts';
 import { RuntimeError } from '../../errors.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -72,7 +72,10 @@ export class CacheView {
   get(given: ObjectKey): KubeObject | undefined {
     const { kind, namespaced } = this.#options.kind;
     if (namespaced && !given.namespace)
-      this.#warn(`cache.get(${kind}) finds nothing without a namespace; pass { namespace, name }`);
+      this.#warn(
+        'K8SOP_CACHE_READ/no-namespace',
+        `cache.get(${kind}) finds nothing without a namespace; pass { namespace, name }`,
+      );
     const key = namespaced ? given : { name: given.name };
     for (const informer of this.#informers) {
       const object = informer.get(key);
@@ -110,7 +113,10 @@ export class CacheView {
     if (isIncomplete) {
       const remedy =
         'to list them, declare the kind with metadataOnly: false each time; to list only the others, pass their labels';
-      this.#warn(`cache.list(${kind.kind}) omits the objects that are cached without their data; ${remedy}`);
+      this.#warn(
+        'K8SOP_CACHE_READ/omitted-objects',
+        `cache.list(${kind.kind}) omits the objects that are cached without their data; ${remedy}`,
+      );
     }
     return [...found.values()];
   }
@@ -129,8 +135,8 @@ export class CacheView {
     return wholes.some((whole) => whole.get(keyOf(object)) !== undefined || whole.contradicts?.(object) === true);
   }
 
-  #warn(problem: string): void {
+  #warn(name: WarningName, problem: string): void {
     const message = `${this.#options.controller}: ${problem}`;
-    warnOnce('K8SOP_CACHE_READ', message, message);
+    warnOnce(name, message, message);
   }
 }

@@ -17,7 +17,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { withSelectorInLabels } from '../../object/list-selector.ts';
 import { keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { isOwnedBy } from '../../object/owner-ref.ts';
-import { isSameKind, kindId, resourceName, type ResourceKind } from '../../object/resource-kind.ts';
+import { isSameKind, resourceName, type ResourceKind } from '../../object/resource-kind.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { Advice } from '../diagnostics/advice.ts';
 import { listIndexed } from './cache-view.ts';
@@ -167,7 +167,7 @@ export class ObjectReader {
     // A kind that cannot be watched has been logged, and one without cached data is meant to be read live.
     if (found !== undefined || lacksData || isIntended) return undefined;
     const message = 'live read of a kind without informer; declare it with owns(), watches() or uses()';
-    advice.give(`read ${kindId(kind)}`, message, kind);
+    advice.give('K8SOP_LIVE_READ', message, kind);
     return undefined;
   }
 }

@@ -1,30 +1,33 @@
-/** Warnings for the author of an operator: each topic is logged once, however often it applies. */
+/** Warnings for the author of an operator, as lines of its log. `testOperator` repeats a line with a `code` as a process warning. */
+import { isDisabled, WarnedTopics, type WarningName } from '@k8sop/builders/internal';
 import type { LogFields, Logger } from '../../logger.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 
+export function logWarning(logger: Logger, code: WarningName, message: string, fields: LogFields): void {
+  if (!isDisabled(code)) logger.warn(message, { code, ...fields });
+}
+
 export class Advice {
   readonly #logger: Logger;
-  readonly #topics = new Set<string>();
+  readonly #warned = new WarnedTopics();
 
   constructor(logger: Logger) {
     this.#logger = logger;
   }
 
-  /** `testOperator` repeats a warning with a `code` as a process warning. */
+  /** Logs each line once, and only the first few lines of one name and kind. */
   give(
-    topic: string,
+    name: WarningName,
     message: string,
     { kind, apiVersion }: Pick<ResourceKind, 'kind' | 'apiVersion'>,
-    fields?: LogFields & { readonly code: `K8SOP_${string}` },
+    fields: LogFields = {},
   ): void {
-    if (!this.begins(topic)) return;
-    this.#logger.warn(message, { kind, apiVersion, ...fields });
+    if (!this.#warned.add(`${name} ${apiVersion} ${kind}`, message + JSON.stringify(fields))) return;
+    logWarning(this.#logger, name, message, { kind, apiVersion, ...fields });
   }
 
-  /** Whether the topic comes up for the first time. */
+  /** Whether the topic comes up for the first time. For lines about the state of a cluster, which have no name. */
   begins(topic: string): boolean {
-    const isNew = !this.#topics.has(topic);
-    this.#topics.add(topic);
-    return isNew;
+    return this.#warned.add(topic, '');
   }
 }

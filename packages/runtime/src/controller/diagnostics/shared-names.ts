@@ -13,7 +13,7 @@ export function warnOfSharedNames(applied: readonly KubeObject[], advice: Advice
     latest.get(idOf(kind, namespace, name));
   for (const object of latest.values()) {
     const problem = sharedNameProblem(object, { find });
-    if (problem !== undefined) advice.give(`shared name ${object.kind}`, problem, object);
+    if (problem !== undefined) advice.give('K8SOP_SHARED_NAME', problem, object);
   }
 }
 

@@ -5,6 +5,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { keyTextOf } from '../../object/object-key.ts';
 import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import type { ControllerSpec, IndexedKind } from '../controller-spec.ts';
+import { logWarning } from '../diagnostics/advice.ts';
 
 export class Indexes {
   readonly #spec: ControllerSpec;
@@ -37,7 +38,7 @@ export class Indexes {
       if (!firsts.has(id)) firsts.set(id, values);
       if (firsts.get(id) === values) continue;
       const message = 'only the first .index() of a name counts; return all values from one function, or use two names';
-      this.#logger.warn(message, { code: 'K8SOP_REPEATED_INDEX', kind: kind.kind, index: name });
+      logWarning(this.#logger, 'K8SOP_REPEATED_INDEX', message, { kind: kind.kind, index: name });
     }
   }
 

@@ -1,0 +1,12 @@
+import { codeOf, type WarningName } from './warning-name.ts';
+
+/**
+ * Whether Node's `--disable-warning` has this name, or its code. Node itself only skips its own printing: it still calls each listener,
+ * and knows nothing of the operator's log.
+ */
+export function isDisabled(name: WarningName): boolean {
+  const { env = {}, execArgv = [] } = globalThis.process ?? {}; // a browser has no process
+  const flags = [env['NODE_OPTIONS'] ?? '', ...execArgv].join(' ');
+  const disabled = [...flags.matchAll(/--disable[-_]warning[= ]+"?([^\s"]+)/g)].map(([, value]) => value);
+  return disabled.includes(name) || disabled.includes(codeOf(name));
+}
