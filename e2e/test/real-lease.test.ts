@@ -1,7 +1,10 @@
 /** The Lease election against a real kube-apiserver. */
-import { LeaderElection, LeaseElection } from '@k8sop/operator';
-import { HttpKubeClient, noMetrics, openClusterAuth, silentLogger, systemClock } from '@k8sop/runtime';
-import { expect, it } from 'vitest';
+import { LeaderElection, LeaseElection, Operator } from '@k8sop/operator';
+import { HttpKubeClient, type Logger, noMetrics, openClusterAuth, silentLogger, systemClock } from '@k8sop/runtime';
+import { expect, it, vi } from 'vitest';
+import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { partsOf } from '../../packages/operator-core/src/operator-settings.ts';
+import { serveWebhooksLocally } from '../../packages/webhooks/src/server/local-webhooks.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const leases = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases', namespaced: true };
@@ -51,3 +54,43 @@ it('a Lease stays with its holder when a user edits or deletes it, and passes on
   await second[Symbol.asyncDispose]();
   expect(await spec()).toMatchObject({ holderIdentity: '', leaseDurationSeconds: 1 });
 }, 120_000);
+
+it.for(['new', 'free'])(
+  'a %s Lease that a mutating webhook makes invalid is logged, and is no lost race',
+  { timeout: 120_000 },
+  async (name) => {
+    const namespace = `invalid-${name}-lease`;
+    const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;
+    const configuration = `/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/${namespace}`;
+    const labeller = new Operator(leases).mutate(
+      leases,
+      { on: ['CREATE', 'UPDATE'], namespaces: [namespace] },
+      ({ object }) => {
+        object.metadata.labels = { 'created-by': 'system:serviceaccount:a:b' };
+      },
+    );
+    await using plane = await sharedControlPlane();
+    await using admin = new ApiClient(plane.access);
+    await using webhooks = await serveWebhooksLocally(partsOf(labeller).controllers.map(({ spec }) => spec));
+    await admin.create('/api/v1/namespaces', { metadata: { name: namespace } });
+    await admin.create(path, { metadata: { name: 'free' }, spec: { leaseDurationSeconds: 1 } });
+    await admin.patch(
+      `${configuration}?fieldManager=test`,
+      { ...webhooks.manifests[0], metadata: { name: namespace } },
+      'apply',
+    );
+    await using _configuration = { [Symbol.asyncDispose]: () => admin.delete(configuration) };
+    const probe = () => admin.create(`${path}?dryRun=All`, { metadata: { name: 'probe' } });
+    await vi.waitFor(() => expect(probe()).rejects.toThrow('metadata.labels'), 30_000);
+
+    const warn = vi.fn<Logger['warn']>();
+    const logger: Logger = { ...silentLogger, warn, child: () => logger };
+    await using client = new HttpKubeClient({
+      auth: await openClusterAuth({ kubeconfig: plane.kubeconfig, logger: silentLogger }),
+    });
+    const ports = { client, clock: systemClock, logger, metrics: noMetrics };
+    await using open = await new LeaseElection(name).namespace(namespace).open(ports);
+    await using _election = new LeaderElection(open.gate);
+    await expect.poll(() => JSON.stringify(warn.mock.calls), { timeout: 20_000 }).toContain('metadata.labels');
+  },
+);

@@ -190,7 +190,7 @@ export class LeaseRecord {
     const { client, namespace, name } = this.#options;
     const spec = { ...change, renewTime: this.#microTime() };
     const lease = { apiVersion: leases.apiVersion, kind: leases.kind, metadata: { name, namespace }, spec };
-    return unlessChanged(this.#limited((signal) => client.create(leases, lease, { signal })));
+    return this.#unlessChanged(undefined, (signal) => client.create(leases, lease, { signal }));
   }
 
   async #patch(found: LeaseObject, change: LeaseSpec): Promise<LeaseObject | undefined> {
@@ -200,12 +200,29 @@ export class LeaseRecord {
       { op: 'add', path: '/spec', value: { ...found.spec, ...change, renewTime: this.#microTime() } },
     ] as const;
     try {
-      return await unlessChanged(
-        this.#limited((signal) => client.jsonPatch(leases, { namespace, name }, operations, { signal })),
+      return await this.#unlessChanged(found, (signal) =>
+        client.jsonPatch(leases, { namespace, name }, operations, { signal }),
       );
     } catch (error) {
       if (isStatusError(error, 404)) return undefined; // deleted
       throw error;
+    }
+  }
+
+  /** Undefined: another write came first, so the Lease is no longer `found`. */
+  async #unlessChanged(
+    found: LeaseObject | undefined,
+    write: (signal: AbortSignal) => Promise<{ readonly object: LeaseObject }>,
+  ): Promise<LeaseObject | undefined> {
+    try {
+      return (await this.#limited(write)).object;
+    } catch (error) {
+      if (!isOvertaken(error)) throw error;
+      if (error.code === 409) return undefined;
+      // A failed `test` of a patch and an invalid Lease both get 422.
+      const current = await this.#read();
+      if (current?.metadata.resourceVersion === found?.metadata.resourceVersion) throw error;
+      return undefined;
     }
   }
 
@@ -225,14 +242,4 @@ export class LeaseRecord {
 /** Whether the Lease was released. An empty spec proves nothing: a user may have emptied it under its holder. */
 function isFree({ spec = {} }: Pick<LeaseObject, 'spec'>): boolean {
   return !spec.holderIdentity && spec.leaseDurationSeconds === releasedSeconds;
-}
-
-/** Undefined: another write came first. */
-async function unlessChanged(writing: Promise<{ readonly object: LeaseObject }>): Promise<LeaseObject | undefined> {
-  try {
-    return (await writing).object;
-  } catch (error) {
-    if (isOvertaken(error)) return undefined;
-    throw error;
-  }
 }

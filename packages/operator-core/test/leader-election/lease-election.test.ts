@@ -64,6 +64,19 @@ describe('two replicas and one Lease', () => {
   });
 });
 
+it.each([
+  ['create', []],
+  ['patch', [{ metadata: { name: 'things' }, spec: { leaseDurationSeconds: 1 } }]],
+])('a %s of the Lease that the API server rejects as invalid is logged, and is no lost race', async (verb, leases) => {
+  await using cluster = await TestCluster.start();
+  await cluster.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', Thing.crd().toJSON());
+  for (const lease of leases) await cluster.create(leasesPath, lease);
+  cluster.api.inject({ verb, resource: 'leases.coordination.k8s.io' }, { status: 422 });
+  await using replica = await launch(cluster);
+  const line = await replica.log.logged(({ msg }) => msg === 'lease: request failed; retrying', 15_000);
+  expect(line.level).toBe('warn');
+});
+
 describe('a leader whose reconciles use every request slot', () => {
   it('still renews its Lease', async () => {
     await using cluster = await TestCluster.start();
