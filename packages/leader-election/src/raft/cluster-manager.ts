@@ -71,7 +71,7 @@ export class ClusterManager {
 
   /**
    * Members with an ordinal of `count` or more leave while this node leads; undefined: none does. After the first call, this node no
-   * longer takes that number from its StatefulSet.
+   * longer takes that number from its StatefulSet. A running node that one number has excluded rejoins at the next number that includes it.
    * @throws RaftError `RAFT_INVALID_OPTION` for NaN or a negative count, which would remove each member but the leader
    */
   followReplicas(count: number | undefined): void {

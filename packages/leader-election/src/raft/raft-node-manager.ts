@@ -22,6 +22,7 @@ import {
 import { enterAmongPeers, lostMajorityAdvice, rejoinIfRemoved } from './manager/among-peers.ts';
 import { LifecycleReports } from './manager/lifecycle-reports.ts';
 import { localNode } from './manager/local-node.ts';
+import { Readmission } from './manager/readmission.ts';
 import { ReplicaSource } from './manager/replica-source.ts';
 import { warn } from './manager/warn.ts';
 import type { RaftNode } from './raft-thread/raft-node.ts';
@@ -58,6 +59,7 @@ export class RaftNodeManager implements AsyncDisposable {
   readonly #options: RaftNodeOptions;
   readonly #warnings: readonly StartupWarning[];
   readonly #replicas: ReplicaSource;
+  readonly #readmission: Readmission;
   /** Aborted when the shutdown begins. */
   readonly #stop = new AbortController();
   /** Aborted when it ends: until then, a leader may have to record its successor. */
@@ -81,6 +83,7 @@ export class RaftNodeManager implements AsyncDisposable {
     this.#settings = settings;
     this.#options = options;
     this.#warnings = managerWarnings(configured, dataDir);
+    this.#readmission = new Readmission(settings.id);
     this.#replicas = new ReplicaSource({
       settings,
       setReplicas: (replicas) => this.#opened.setReplicas(replicas),
@@ -194,7 +197,10 @@ export class RaftNodeManager implements AsyncDisposable {
         get driver() {
           return node.driver;
         },
-        setReplicas: (replicas) => this.#replicas.fromProgram(replicas),
+        setReplicas: (replicas) => {
+          this.#replicas.fromProgram(replicas);
+          this.#readmission.follow(replicas.admitted);
+        },
         changeMembership: (change) => node.changeMembership(change),
         leave: (limitMs, signal) => node.leave(limitMs, signal),
       },
@@ -326,16 +332,21 @@ export class RaftNodeManager implements AsyncDisposable {
       this.#stop.signal.throwIfAborted(); // a shutdown closes the storage of a node that is starting
       throw error;
     });
-    const ended = AbortSignal.any([this.#stop.signal, this.#leaving.signal]);
     const problem = (message: string): void => this.#problem(message);
-    this.#runInBackground(rejoinIfRemoved(node, this.#settings, { signal: ended, problem }), ended);
+    const rejoin = (heardWithinMs: number, ...signals: readonly AbortSignal[]): void => {
+      const ended = AbortSignal.any([this.#stop.signal, this.#leaving.signal, ...signals]);
+      this.#runInBackground(rejoinIfRemoved(node, this.#settings, { heardWithinMs, signal: ended, problem }), ended);
+    };
+    rejoin(Number.POSITIVE_INFINITY); // it may have been removed while it was down
+    this.#readmission.rejoin = (excluded) => rejoin(this.#settings.electionTimeoutMs, excluded);
   }
 
   #runInBackground(work: Promise<void>, ended: AbortSignal): void {
-    this.#background = work.catch((error: unknown) => {
+    const reported = work.catch((error: unknown) => {
       if (!ended.aborted)
         this.#problem(`the node can no longer participate in the cluster: ${redactedMessageOf(error)}`);
     });
+    this.#background = this.#background.then(() => reported);
   }
 
   #departureOf(node: RaftNode): Departure {

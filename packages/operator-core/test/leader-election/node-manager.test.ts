@@ -47,6 +47,19 @@ describe('nodes without an operator', () => {
     await Promise.all(nodes.map((node) => node.shutdown()));
   }, 120_000);
 
+  it('rejoin when followReplicas includes them again', async () => {
+    const peers = Object.fromEntries((await freePorts(2)).map((port, ordinal) => [ordinal, `127.0.0.1:${port}`]));
+    await using first = RaftNodeManager.withMemory(configFor(peers, 0));
+    await using second = RaftNodeManager.withMemory(configFor(peers, 1));
+    await Promise.all([first.start(), second.start()]);
+    await Promise.all([first.bootstrapOrJoin(), second.bootstrapOrJoin()]);
+    await expect.poll(() => second.status().leaderId).not.toBe(0);
+    for (const count of [1, 2]) {
+      for (const node of [first, second]) node.cluster.followReplicas(count);
+      await expect.poll(() => first.cluster.members()).toHaveLength(count);
+    }
+  }, 120_000);
+
   it('form a cluster when bootstrapOrJoin is retried after a timeout', async () => {
     const peers = Object.fromEntries((await freePorts(2)).map((port, ordinal) => [ordinal, `127.0.0.1:${port}`]));
     await using first = RaftNodeManager.withMemory(configFor(peers, 0));

@@ -27,14 +27,20 @@ export async function enterAmongPeers(node: RaftNode, settings: RaftSettings, si
   await node.enter({ contacts, initialMembers, initialLearners, signal });
 }
 
+interface RejoinOptions {
+  readonly heardWithinMs: number;
+  readonly signal: AbortSignal;
+  readonly problem: (message: string) => void;
+}
+
 /**
- * A node that was removed while it was down hears from no leader. It asks to join until it does; for a member, the request changes
- * nothing. @throws the signal's reason, `RAFT_STOPPED`.
+ * A node that was removed hears from no leader. It asks to join until it has heard one within `heardWithinMs`; for a member, the request
+ * changes nothing. @throws the signal's reason, `RAFT_STOPPED`.
  */
 export async function rejoinIfRemoved(
   node: RaftNode,
   settings: RaftSettings,
-  { signal, problem }: { readonly signal: AbortSignal; readonly problem: (message: string) => void },
+  { heardWithinMs, signal, problem }: RejoinOptions,
 ): Promise<void> {
   const others = listedIds(settings)?.filter((id) => id !== settings.id) ?? [];
   const limiter = new ReportLimiter(systemClock);
@@ -47,7 +53,8 @@ export async function rejoinIfRemoved(
   };
   for (;;) {
     await sleep(systemClock, electionGraceMs(settings), { signal });
-    if (node.standing().leaderSeenMsAgo >= 0) return;
+    const { leaderSeenMsAgo } = node.standing();
+    if (leaderSeenMsAgo >= 0 && leaderSeenMsAgo < heardWithinMs) return;
     await Promise.all(others.map(ask));
   }
 }
