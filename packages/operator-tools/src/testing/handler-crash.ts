@@ -1,16 +1,30 @@
 /** A test that expects nothing to happen also passes if its handler crashes, and `testOperator` hides the log. */
 import { warnOnce } from '@k8sop/builders/internal';
-import { type KubeObject, redactError } from '@k8sop/runtime';
+import { type KubeObject, type LogFields, redactError } from '@k8sop/runtime';
 import type { HandlerResult } from './operator-client.ts';
 import { withSourceLine } from './operator-log.ts';
 import { isProgrammingError } from './recovery/handler-errors.ts';
 
 /** Warns once of each programming error, however many objects and retries throw it. */
 export function warnOfCrash({ kind, metadata }: KubeObject, result: HandlerResult): void {
-  if (!('error' in result) || !isProgrammingError(result.error)) return;
+  if (!('error' in result)) return;
   const handler = metadata.deletionTimestamp === undefined ? '.reconcile()' : '.onDelete()';
-  const thrown = describeThrown(redactError(result.error));
-  warnOnce('K8SOP_HANDLER_CRASHED', thrown, `${handler} of ${kind} ${metadata.name} crashed with ${thrown}`);
+  warnOfError(`${handler} of ${kind} ${metadata.name}`, result.error);
+}
+
+/** The same for the handlers whose errors only the log shows. */
+export function warnOfLoggedCrash(msg: string, { err, webhook, resource }: LogFields): void {
+  const handler = new Map([
+    ['webhook request failed', `a handler of the webhook ${String(webhook)}`],
+    ['a change handler threw', `a map function for ${String(resource)}`],
+  ]).get(msg);
+  if (handler !== undefined) warnOfError(handler, err);
+}
+
+function warnOfError(handler: string, error: unknown): void {
+  if (!isProgrammingError(error)) return;
+  const thrown = describeThrown(redactError(error));
+  warnOnce('K8SOP_HANDLER_CRASHED', thrown, `${handler} crashed with ${thrown}`);
 }
 
 function describeThrown(error: unknown): string {

@@ -26,6 +26,8 @@ export class OperatorLog {
   leadingCount = 0;
   /** Called with each line that has a warning's code. */
   onCoded: ((code: WarningName, line: string) => void) | undefined;
+  /** Called with each line of the level `error`. */
+  onError: ((msg: string, fields: LogFields) => void) | undefined;
   #newest: readonly string[] = [];
   #reconciles: readonly ReconcileLine[] = [];
 
@@ -91,6 +93,7 @@ export class OperatorLog {
       },
       error: (msg, fields) => {
         keep(msg, fields);
+        this.onError?.(msg, fields ?? {});
         next.error(msg, fields);
       },
       child: (fields) => this.#listen(next.child(fields), { ...context, ...fields }),

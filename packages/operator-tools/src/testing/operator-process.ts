@@ -78,6 +78,11 @@ export class OperatorProcess {
     }
   }
 
+  /** Whether `idle` has stopped waiting for a controller that still has not started. */
+  get isBlocked(): boolean {
+    return this.#startLimit.aborted && !this.#stop.signal.aborted && !this.#isLeading();
+  }
+
   /** A number that rises with each request, watch event and reconcile. Undefined while one of them is in progress. */
   async activity(): Promise<number | undefined> {
     const reconciles = await this.#sum('controller_runtime_reconcile_total');

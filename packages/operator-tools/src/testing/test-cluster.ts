@@ -13,9 +13,10 @@ import {
   type Manifestable,
   parseDuration,
 } from '@k8sop/runtime';
-import { hasWebhooks, type OperatorAccess, type RunningWebhooks } from '@k8sop/webhooks';
+import { hasWebhooks, type OperatorAccess } from '@k8sop/webhooks';
 import { ruleWebhooks } from '@k8sop/webhooks/tools';
 import { OperatorLog } from './operator-log.ts';
+import type { LocalWebhooks } from '@k8sop/webhooks/server';
 import { MovableClock } from './movable-clock.ts';
 import { kindsOf } from './rbac-report.ts';
 import { TestObjects } from './test-objects.ts';
@@ -62,7 +63,7 @@ export interface TestCluster extends AsyncDisposable {
   readonly raft: LocalRaft;
   /** The operator's credentials. */
   readonly auth: ClusterAuth;
-  readonly webhooks: RunningWebhooks | undefined;
+  readonly webhooks: LocalWebhooks | undefined;
   readonly withinMs: number;
 }
 
@@ -145,7 +146,7 @@ function authOf(api: ApiServer, user: string): ClusterAuth {
 }
 
 /** The webhooks use the client and the caches of the process that started last. */
-function reattachable(webhooks: RunningWebhooks): RunningWebhooks {
+function reattachable(webhooks: LocalWebhooks): LocalWebhooks {
   const latest = {} as OperatorAccess;
   return { ...webhooks, attach: (access) => webhooks.attach(Object.assign(latest, access)) };
 }

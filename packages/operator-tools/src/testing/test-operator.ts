@@ -16,7 +16,7 @@ import {
   type ResourceKind,
   type StatusOf,
 } from '@k8sop/runtime';
-import { warnOfCrash } from './handler-crash.ts';
+import { warnOfCrash, warnOfLoggedCrash } from './handler-crash.ts';
 import { MovableClock } from './movable-clock.ts';
 import type { Interference } from './operator-client.ts';
 import { OperatorProcess } from './operator-process.ts';
@@ -112,6 +112,7 @@ export async function testOperator<K extends AnyKind>(
     onChange: (change) => skippedCleanups.record(change),
   });
   cluster.log.onCoded = repeatAsProcessWarning; // a test hides the log
+  cluster.log.onError = warnOfLoggedCrash;
   const { t } = runOperator(cluster, first, operator, observer);
   if (options.rights !== undefined) return t;
   return {
@@ -167,7 +168,9 @@ export function runOperator<K extends AnyKind>(
   let restarting: Promise<void> | undefined;
   const restart = async (): Promise<void> => {
     await process.crash();
-    process = new OperatorProcess(cluster, partsOf(instanceOf(source)), interference);
+    const parts = partsOf(instanceOf(source));
+    cluster.webhooks?.useHandlers(parts.controllers.map(({ spec }) => spec));
+    process = new OperatorProcess(cluster, parts, interference);
     restarting = undefined;
   };
   // A test runner's own timeout would end the wait without an explanation.
@@ -176,6 +179,11 @@ export function runOperator<K extends AnyKind>(
   const idle = async (): Promise<void> => {
     const warning = setTimeout(warnOfBusyOperator, withinMs).unref();
     await process.idle().finally(() => clearTimeout(warning));
+    if (process.isBlocked)
+      cluster.log.onCoded?.(
+        'K8SOP_NOT_STARTED',
+        `a controller has not started after ${withinMs} ms${cluster.log.text}`,
+      );
     await restarting?.then(idle);
   };
   const t: OperatorTest = {

@@ -1,7 +1,7 @@
-import { Namespace } from '@k8sop/builders';
+import { ConfigMap, Namespace } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
 import { Operator } from '@k8sop/operator-core';
-import { testOperator } from '@k8sop/operator-tools/testing';
+import { type OperatorTest, testOperator } from '@k8sop/operator-tools/testing';
 import { TerminalError } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { describe, expect, it, vi } from 'vitest';
@@ -32,6 +32,36 @@ describe('a handler that throws', () => {
     expect(warn.mock.calls).toEqual(warnings);
   });
 
+  const sites = () => new Operator(Site).reconcile(works);
+  const handlers: Record<string, (handler: () => never) => ReturnType<typeof sites>> = {
+    validator: (handler) => sites().validate(handler),
+    mutator: (handler) => sites().mutate(ConfigMap, { on: ['CREATE'] }, handler),
+    'map function': (handler) => sites().watches(ConfigMap, handler),
+  };
+
+  it.each(
+    Object.entries(handlers).flatMap(([name, operator]) => [
+      {
+        name,
+        operator,
+        error: new TypeError(name),
+        warnings: crashed(new RegExp(`crashed with TypeError .*${name}$`)),
+      },
+      { name, operator, error: new Error('the registry is down'), warnings: [] },
+    ]),
+  )('in a $name causes a warning only for a programming error: $error', async ({ operator, error, warnings }) => {
+    using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    const handler = vi.fn<() => never>(() => {
+      throw error;
+    });
+    await using t = await testOperator(operator(handler), options);
+    await t.idle();
+    await Promise.allSettled([t.apply(Site.manifest('a', { spec: {} })), t.apply(new ConfigMap('a'))]);
+    await vi.waitFor(() => expect(handler).toHaveBeenCalled(), 30_000);
+    await t.idle();
+    expect(warn.mock.calls).toEqual(warnings);
+  });
+
   it('causes no warning if the handler catches and logs the error', async () => {
     using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
     const operator = new Operator(Site).reconcile(async ({ log }) => log.error('bad URL', { err: new TypeError('x') }));
@@ -40,6 +70,31 @@ describe('a handler that throws', () => {
     await t.idle();
     expect(warn).not.toHaveBeenCalled();
   });
+});
+
+it.each([
+  ['idle', (t: OperatorTest) => t.idle()],
+  ['advance', (t: OperatorTest) => t.advance('1m')],
+])('t.%s() warns with the log if a controller never started', async (field, wait) => {
+  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  const operator = new Operator(Site).selector('', `spec.${field}=a`).reconcile(works);
+  await using t = await testOperator(operator, { within: '2s' });
+  const warning = [
+    expect.stringMatching(`a controller has not started[^]*spec.${field}`),
+    { code: 'K8SOP_NOT_STARTED' },
+  ];
+  await expect.poll(() => wait(t).then(() => warn.mock.calls)).toContainEqual(warning);
+});
+
+it("t.restart() replaces the webhooks' handlers with those of the new instance", async () => {
+  let instances = 0;
+  const operator = () => {
+    const message = `denied by instance ${++instances}`;
+    return new Operator(Site).reconcile(works).validate(() => ({ message }));
+  };
+  await using t = await testOperator(operator, options);
+  await t.restart();
+  await expect(t.apply(Site.manifest('a', { spec: {} }))).rejects.toThrow('denied by instance 2');
 });
 
 describe('a deletion', () => {

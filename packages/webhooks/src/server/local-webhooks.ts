@@ -8,6 +8,8 @@ import type { OperatorAccess, RunningWebhooks, WebhookSpec } from '../webhook-ne
 export interface LocalWebhooks extends RunningWebhooks {
   /** The converted CRDs, which replace those of `kind.crd()`, then the admission configurations. Apply them in this order. */
   readonly manifests: readonly KubeObject[];
+  /** Replaces the handlers with those of another instance of the same operator. */
+  readonly useHandlers: (specs: readonly WebhookSpec[]) => void;
 }
 
 export interface LocalOptions extends Pick<ReviewPorts, 'serverResult'> {
@@ -31,9 +33,9 @@ export async function serveWebhooksLocally(
   const ca = await issueCa(Date.now());
   const leaf = await issueLeaf(ca, [host], Date.now());
   const operator = Promise.withResolvers<OperatorAccess>();
-  const listener = new WebhookListener(
-    reviewHandler(specs, { logger, metrics, namespace, serverResult, operator: operator.promise }),
-  );
+  const ports = { logger, metrics, namespace, serverResult, operator: operator.promise };
+  let handle = reviewHandler(specs, ports);
+  const listener = new WebhookListener((path, body) => handle(path, body));
   listener.present(leaf.certificate, leaf.key);
   const port = await listener.listen({ host, port: 0 });
   const caBundle = Buffer.from(ca.certificate).toString('base64');
@@ -43,6 +45,7 @@ export async function serveWebhooksLocally(
       caBundle,
     })),
     attach: operator.resolve,
+    useHandlers: (next) => void (handle = reviewHandler(next, ports)),
     [Symbol.asyncDispose]: () => listener[Symbol.asyncDispose](),
   };
 }
