@@ -103,7 +103,7 @@ export function matchOf(rule: AdmissionRule, own: Installation): Match {
   const expression = namespaces === undefined ? undefined : notOwn(kind, own);
   const matchConditions = [
     ...(expression === undefined ? [] : [{ name: 'not-the-operator', expression }]),
-    ...(rule.isForSpec === true ? [{ name: 'spec-changed', expression: specChanged }] : []),
+    ...(rule.isForSpec === true ? [{ name: 'spec-changed', expression: contentChanged }] : []),
   ];
   return {
     failurePolicy,
@@ -127,6 +127,6 @@ export function matchOf(rule: AdmissionRule, own: Installation): Match {
 }
 
 /** CEL: a field other than `metadata` and `status` has changed. A kind without a spec has its content in other fields. */
-const specChanged =
+export const contentChanged: string =
   'oldObject == null || [dyn(object), dyn(oldObject)].exists(o, o.exists(k, ' +
   "!(k in ['metadata', 'status']) && !(k in dyn(object) && k in dyn(oldObject) && dyn(object)[k] == dyn(oldObject)[k])))";

@@ -15,7 +15,7 @@ import type { DefinedKind } from '@k8sop/runtime/internal';
 import { losesData, needsGuard, needsRefresh, specChanged } from '../admission/conversion-guard.ts';
 import { mayShowMarks } from '../admission/dry-run.ts';
 import type { Installation } from '../admission/own-objects.ts';
-import { matchOf, ruleWebhooks } from '../admission/rule-configuration.ts';
+import { contentChanged, matchOf, ruleWebhooks } from '../admission/rule-configuration.ts';
 import { convertedKinds, hasOwnAdmission, type WebhookSpec } from '../webhook-needs.ts';
 import {
   conversionPath,
@@ -66,7 +66,7 @@ export function webhookConfigurations(
     const named =
       namespaces.length === 0 ? [] : [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }];
     const matchExpressions = spec.kind.namespaced ? [...named, ...parseLabelRequirements(namespaceSelector)] : [];
-    return webhook(`${verb}.${spec.name}`, path + spec.name, specChanged, {
+    return webhook(`${verb}.${spec.name}`, path + spec.name, verb === 'validate' ? needsValidation(crd) : specChanged, {
       matchPolicy: convertsElsewhere ? 'Equivalent' : 'Exact',
       rules: [ruleOf(crd, convertsElsewhere ? ownVersion : crd.spec.versions, subresources)],
       ...(matchExpressions.length === 0 ? {} : { namespaceSelector: { matchExpressions } }),
@@ -133,6 +133,16 @@ export function webhookConfigurations(
       ...crds.flatMap(guards),
     ]),
   ];
+}
+
+/**
+ * CEL. A kind without a spec has its content in top-level fields. Its operator may write those in `.onDelete()`, and a validator must not
+ * block the deletion.
+ */
+function needsValidation({ spec }: CustomResourceDefinition): string {
+  const hasSpec = spec.versions.some(({ schema }) => schema.openAPIV3Schema.properties?.['spec'] !== undefined);
+  if (hasSpec) return specChanged;
+  return `${specChanged} || !has(object.spec) && !has(object.metadata.deletionTimestamp) && (${contentChanged})`;
 }
 
 /** The versions in which a write to `/scale` goes through the conversion. Its guard has to read the object. */
