@@ -1,4 +1,4 @@
-import { Container, Job, Pod } from '@k8sop/builders';
+import { Container, Job, Pod, Secret } from '@k8sop/builders';
 import { Event } from '@k8sop/builders/kinds';
 import { Condition, customResource, Operator, Type } from '@k8sop/operator';
 import { checkRecovery, type OperatorTest } from '@k8sop/operator/testing';
@@ -54,6 +54,35 @@ it("a recreated owner can remove its own finalizer from its predecessor's Job", 
   await t.advance('6m');
   await t.idle();
   expect((await t.get(Job, 'nightly'))?.metadata.uid).not.toBe(first.metadata.uid);
+});
+
+it.each([
+  ['reclaims a restored Job that has finished, and the Secret after it', [new Secret('nightly')], 'nightly'],
+  ['waits at a restored Job that has finished, if it has nothing else to reclaim', [], 'waits'],
+])('a restored owner %s', async (_, others, outcome) => {
+  const outcomes = new Set<string>();
+  const operator = new Operator(Backup).owns(Job, Secret).reconcile(async (ctx) => {
+    await ctx.apply(job).catch((error: unknown) => {
+      outcomes.add('waits');
+      throw error;
+    });
+    outcomes.add((await ctx.apply(new Secret('nightly'))).metadata.name);
+  });
+  await using t = await testOperator(operator, { workloads: true });
+  // The garbage collector never finds this version, so it does not race with the operator.
+  const owner = {
+    apiVersion: 'example.com/v0',
+    kind: 'Backup',
+    name: 'nightly',
+    uid: 'before-the-restore',
+    controller: true,
+  };
+  for (const child of [...others, job])
+    await t.apply({ ...child.toJSON(), metadata: { name: 'nightly', ownerReferences: [owner] } });
+  await t.until(Job, 'nightly', (one) => one.status?.completionTime);
+  await t.idle();
+  await create(t);
+  await expect.poll(() => [...outcomes]).toEqual([outcome]);
 });
 
 const ranTwice = [

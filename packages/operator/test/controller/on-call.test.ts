@@ -119,6 +119,22 @@ describe('the annotation k8sop.dev/paused', () => {
   });
 });
 
+it('one edit of an object in .watches() causes one reconcile', async () => {
+  const names: string[] = [];
+  const operator = new Operator(Site)
+    .reconcile(async (ctx) => void names.push(ctx.name))
+    .watches(ConfigMap, (_, cache) => cache.list(Site));
+  await using t = await testOperator(operator, options);
+  await t.apply(new ConfigMap('settings').data('a', '1'));
+  await t.apply(site('a'));
+  await t.idle();
+  names.length = 0;
+  await t.apply(new ConfigMap('settings').data('a', '2'));
+  await expect.poll(() => names, patience).toContain('shop');
+  await t.idle();
+  expect(names).toEqual(['shop']);
+});
+
 describe('.source()', () => {
   it('reconciles the objects that it enqueues, and ignores unknown ones', async () => {
     const triggers: string[] = [];
@@ -132,6 +148,18 @@ describe('.source()', () => {
     await expect.poll(() => triggers, patience).toHaveLength(1);
     expect([hook('shop'), hook('unknown')]).toEqual([true, false]);
     await expect.poll(() => triggers.slice(1), patience).toEqual(['watched']);
+  });
+
+  it('returns false from enqueue for a malformed key, and logs the first one', async () => {
+    const log = new CapturedLog();
+    const started = Promise.withResolvers<(key: never) => boolean>();
+    const operator = new Operator(Site).reconcile(async () => {}).source((enqueue) => started.resolve(enqueue));
+    await using _t = await testOperator(operator.logger(log.logger()), options);
+    const enqueue = await started.promise;
+    const keys = [{ name: 'shop' }, { namespace: '', name: 'shop' }, { metadata: null }, null];
+    expect(keys.map((key) => enqueue(key as never))).toEqual([false, false, false, false]);
+    const errors = log.lines.filter(({ level }) => level === 'error').map(({ err }) => String(err));
+    expect(errors).toEqual([expect.stringContaining('name a Site by { namespace, name }')]);
   });
 
   it('is restarted with growing delays when it throws, and the failed attempt is aborted', async () => {
