@@ -5,7 +5,7 @@ export { readEnvironment } from './env.ts';
 export { type AddOptions, Manager } from './manager.ts';
 export { checkLimits } from './operator-limits.ts';
 export {
-  admissionVerbs,
+  requestVerbs,
   type DeployedSpec,
   type ManagerSettings,
   type MetricsRegistry,

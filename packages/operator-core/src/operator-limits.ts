@@ -32,9 +32,11 @@ function unselectedWebhooks(spec: OperatorSpec, all: readonly OperatorSpec[]): r
     (one) => isSameKind(one.kind, spec.kind) && hasOwnAdmission(one) && mayShareNamespace(one, spec),
   );
   if (hasOwnAdmission(spec) && withHandlers.length > 1) return [sharedHandlers];
-  const limitsOthers =
-    reconciles(spec) || (!hasOwnAdmission(spec) && (spec.validators ?? spec.defaulters) !== undefined);
-  return !limitsOthers && spec.rules?.some(({ labels }) => labels === undefined) ? [ruleWithoutLabels] : [];
+  const hasFields = Boolean(spec.fieldSelector?.trim());
+  const limitsHandlers = !hasOwnAdmission(spec) && (spec.validators ?? spec.defaulters) !== undefined;
+  if (limitsHandlers) return hasFields ? [handlersWithoutFields] : [];
+  const hasWiderRule = spec.rules?.some(({ labels }) => labels === undefined || hasFields);
+  return !reconciles(spec) && hasWiderRule ? [ruleWithoutLabels] : [];
 }
 
 function mayShareNamespace({ namespaces: a }: OperatorSpec, { namespaces: b }: OperatorSpec): boolean {
@@ -47,6 +49,14 @@ const sharedHandlers: LostLimit = {
     '.selector() does not limit .validate(fn) and .defaults(fn), so they also get the objects of the other controllers of this kind',
   remedy:
     'To limit them, use .validate(kind, …) or .mutate(kind, …) with the option labels; to cover all objects, give all handlers to one controller',
+  whenStrict: 'warning',
+};
+
+const handlersWithoutFields: LostLimit = {
+  name: 'K8SOP_LOST_LIMIT/unselected-handlers',
+  problem:
+    '.selector() does not limit .validate(fn) and .defaults(fn) by its fields, so they also get the objects that its fields exclude',
+  remedy: 'Use .validate(kind, …) or .mutate(kind, …) instead, and check the fields in the handler',
   whenStrict: 'warning',
 };
 

@@ -79,6 +79,18 @@ export const admissionVerbs: readonly UsedVerb[] = ['bind', 'escalate', 'use', '
 /** A verb for a kind that `.uses()` names: also those of security policies, certificate signers and identities. */
 export type UsedVerb = Verb | 'use' | 'approve' | 'sign' | 'impersonate';
 
+/** The verbs of requests, in the order of a role's rules. */
+export const requestVerbs: readonly UsedVerb[] = [
+  'get',
+  'list',
+  'watch',
+  'create',
+  'update',
+  'patch',
+  'delete',
+  'deletecollection',
+];
+
 /** Narrows what {@link Operator.uses} declares. */
 export interface UseOptions {
   /** Such as `scale` of Deployments, or `eviction` of Pods. @default the objects themselves */

@@ -64,7 +64,7 @@ import {
 } from './operator-limits.ts';
 import type { DeployOptions } from './manifests/deploy-options.ts';
 import {
-  admissionVerbs,
+  requestVerbs,
   completeSpec,
   defaultSettings,
   type Identity,
@@ -141,7 +141,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Checks an object when it is created or its spec changes, also through `/scale`. `fn` returns field errors, which reject the
-   * request, or warnings. The operator serves it as a validating webhook. Each call adds a validator.
+   * request, or warnings. The operator serves it as a validating webhook. Each call adds a validator. For a kind without a spec, it
+   * checks changes of the top-level fields.
    */
   validate(fn: Validator<K>): this;
   /**
@@ -545,8 +546,8 @@ function ownedGroupsOf({ groups }: KindsIn, options: Omit<Owned, 'kind'>): Kinds
   );
 }
 
-function assertGroupVerbs(verbs: readonly string[]): void {
-  const verb = verbs.find((one) => [...admissionVerbs, '*'].includes(one));
+function assertGroupVerbs(verbs: readonly UsedVerb[]): void {
+  const verb = verbs.find((one) => !requestVerbs.includes(one));
   if (verb === undefined) return;
   throw new RuntimeError(
     'OPTION_INVALID',

@@ -4,7 +4,7 @@ import { CustomResourceDefinition, kindOf } from '@k8sop/builders/kinds';
 import { groupOf } from '@k8sop/builders/internal';
 import type { AnyKind } from '@k8sop/runtime';
 import { isDefinedKind } from '@k8sop/runtime/internal';
-import { admissionVerbs, type DeployedSpec, type UsedVerb } from '../operator-settings.ts';
+import { admissionVerbs, requestVerbs, type DeployedSpec, type UsedVerb } from '../operator-settings.ts';
 import { reconciles } from '../operator-spec.ts';
 
 /** Verbs on one resource, in some namespaces or in all. */
@@ -18,17 +18,7 @@ export interface Permission {
   readonly namespaces: readonly string[] | undefined;
 }
 
-const order: readonly UsedVerb[] = [
-  'get',
-  'list',
-  'watch',
-  'create',
-  'update',
-  'patch',
-  'delete',
-  'deletecollection',
-  ...admissionVerbs,
-];
+const order: readonly UsedVerb[] = [...requestVerbs, ...admissionVerbs];
 
 const ownedVerbs: readonly UsedVerb[] = ['get', 'list', 'watch', 'create', 'patch'];
 
@@ -155,7 +145,9 @@ function rulesFor(permissions: readonly Permission[]): readonly PolicyRule[] {
   const byTarget = Map.groupBy(permissions, ({ group, resource, names }) => JSON.stringify([group, resource, names]));
   return [...byTarget.values()].map((same) => {
     const [{ group, resource, names } = { group: '', resource: '', names: [] }] = same;
-    const verbs = order.filter((verb) => same.some((permission) => permission.verbs.includes(verb)));
+    const wanted = same.flatMap((permission) => permission.verbs);
+    // Kubernetes has more verbs than `UsedVerb`, such as `attest`.
+    const verbs = [...new Set([...order.filter((verb) => wanted.includes(verb)), ...wanted])];
     const rule = new PolicyRule().apiGroups([group]).resources([resource]).verbs(verbs);
     return names.length === 0 ? rule : rule.resourceNames(names);
   });

@@ -25,6 +25,29 @@ describe('.selector()', () => {
       () => besideValidator(sites('b').validate(admit)),
       [...warning, ...warning],
     ],
+    [
+      'warns of fields beside a rule with labels',
+      () => pods({ labels: 'inject' }).selector('inject', 'spec.nodeName=a'),
+      warning,
+    ],
+    [
+      'warns of fields beside .defaults() of a built-in kind',
+      () =>
+        new Operator(Pod)
+          .selector('', 'spec.nodeName=a')
+          .reconcile(idle)
+          .defaults(() => ({})),
+      [expect.stringContaining('.selector() does not limit .validate(fn) and .defaults(fn) by its fields')],
+    ],
+    [
+      'is quiet about labels beside .defaults() of a built-in kind',
+      () =>
+        new Operator(Pod)
+          .selector('inject')
+          .reconcile(idle)
+          .defaults(() => ({})),
+      [],
+    ],
     ['is quiet beside a rule with labels', () => pods({ labels: 'inject' }).selector('inject'), []],
     [
       'is quiet if it limits a controller, whose label a rule may set',
@@ -56,7 +79,18 @@ describe('.uses()', () => {
     ]);
   });
 
-  it.each(verbs)('rejects %s for whole API groups', (verb) => {
+  it('grants a verb that its type lacks', async () => {
+    const { objects } = await pods()
+      .uses(ServiceAccount, ['impersonate:serviceaccount', 'attest', 'sign'] as never)
+      .manifests();
+    expect(objects.find(({ kind }) => kind === 'ClusterRole')).toHaveProperty('rules.0.verbs', [
+      'sign',
+      'impersonate:serviceaccount',
+      'attest',
+    ]);
+  });
+
+  it.each([...verbs, 'attest'])('rejects %s for whole API groups', (verb) => {
     expect(() => pods().uses(kindsIn('example.org'), [verb as never])).toThrow(`never grants '${verb}'`);
   });
 });

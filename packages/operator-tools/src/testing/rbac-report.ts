@@ -2,7 +2,7 @@
 import type { TracedRequest } from '@k8sop/apiserver';
 import { groupOf } from '@k8sop/builders/internal';
 import * as builtIn from '@k8sop/builders/kinds';
-import { admissionVerbs, type DeployedSpec, type UsedVerb } from '@k8sop/operator-core';
+import { requestVerbs, type DeployedSpec, type UsedVerb } from '@k8sop/operator-core';
 import {
   declarationOf,
   type MissingUse,
@@ -113,7 +113,7 @@ function unusedCalls({ owns, uses = [] }: DeployedSpec, acts: readonly Act[]): r
   return [
     ...owns.filter(({ kind }) => !did(kind, 'patch')).map(({ kind }) => `.owns(${kind.kind})`),
     ...uses.flatMap(({ kind, verbs, subresource }) => {
-      const idle = verbs.filter((verb) => !admissionVerbs.includes(verb) && !did(kind, verb, subresource));
+      const idle = verbs.filter((verb) => requestVerbs.includes(verb) && !did(kind, verb, subresource));
       return idle.length === 0 ? [] : [usesCall({ kind: kind.kind, verbs: idle, subresource })];
     }),
   ];

@@ -45,7 +45,7 @@ export interface OperatorNeeds {
 /** Requests that look like objects, but are not stored. Events are stored, but do not affect a plan. */
 const neverCopied = /^Event$|Review$|^Binding$|^Eviction$|^TokenRequest$/;
 
-const verbsWithoutObject = new Set(['use', 'approve', 'sign', 'impersonate']);
+const verbsWithoutObject = new Set(['use', 'approve', 'sign', 'attest', 'impersonate']);
 
 export async function operatorNeeds(operator: PlannedOperator, options: DeployOptions = {}): Promise<OperatorNeeds> {
   const specs: readonly DeployedSpec[] = partsOf(operator).controllers.map(({ spec }) => spec);
