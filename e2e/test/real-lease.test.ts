@@ -1,4 +1,5 @@
 /** The Lease election against a real kube-apiserver. */
+import { Lease } from '@k8sop/builders/kinds';
 import { LeaderElection, LeaseElection, Operator } from '@k8sop/operator';
 import { HttpKubeClient, type Logger, noMetrics, openClusterAuth, silentLogger, systemClock } from '@k8sop/runtime';
 import { expect, it, vi } from 'vitest';
@@ -62,8 +63,8 @@ it.for(['new', 'free'])(
     const namespace = `invalid-${name}-lease`;
     const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;
     const configuration = `/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/${namespace}`;
-    const labeller = new Operator(leases).mutate(
-      leases,
+    const labeller = new Operator(Lease).mutate(
+      Lease,
       { on: ['CREATE', 'UPDATE'], namespaces: [namespace] },
       ({ object }) => {
         object.metadata.labels = { 'created-by': 'system:serviceaccount:a:b' };

@@ -33,8 +33,8 @@ export type WarningName =
   | 'K8SOP_LOST_LIMIT/invalid-namespace' // `.namespaces()` got an empty or invalid name: pass one name per argument
   | 'K8SOP_LOST_LIMIT/no-selector' // `.selector()` got no selector, so the operator reconciles every object: pass one, or omit the call
   | 'K8SOP_LOST_LIMIT/replaced-selector' // a second `.selector()` or `.namespaceSelector()` drops a key of the first: repeat that requirement in the last call
-  | 'K8SOP_LOST_LIMIT/unselected-handlers' // `.selector()` does not limit `.validate(fn)` and `.defaults(fn)`: use `.validate(kind, …)` or `.mutate(kind, …)` with `labels`
-  | 'K8SOP_LOST_LIMIT/unselected-rule' // `.selector()` does not limit `.validate(kind, …)` and `.mutate(kind, …)`: give the rule `labels`
+  | 'K8SOP_LOST_LIMIT/unselected-handlers' // `.selector()` does not limit `.validate(fn)` and `.defaults(fn)`: use `.validate(kind, …)` or `.mutate(kind, …)` with `labels`, and check fields in the handler
+  | 'K8SOP_LOST_LIMIT/unselected-rule' // `.selector()` does not limit `.validate(kind, …)` and `.mutate(kind, …)`: give the rule `labels`, and check fields in the handler
   | 'K8SOP_LOST_LIMIT/no-used-names' // `.uses()` got empty `names`, so it grants every object of the kind: omit the call, or omit the option
   | 'K8SOP_LOST_LIMIT/unknown-list-option' // a list ignores `labelSelector` and `fieldSelector`: pass `labels` or `selector`
   // Builders and declarations
@@ -76,6 +76,7 @@ export type WarningName =
   | 'K8SOP_CACHE_READ/omitted-objects' // `cache.list()` omits the objects that are cached without their data: declare the kind with `metadataOnly: false` each time
   // Tests
   | 'K8SOP_HANDLER_CRASHED' // a handler threw a programming error, such as a `TypeError`: correct the line that the message names
+  | 'K8SOP_NOT_STARTED' // `t.idle()` or `t.advance()` returned, and a controller had not started: correct the cause in the log lines that the message quotes, or raise `within`
   | 'K8SOP_CLEANUP_SKIPPED' // an object was deleted before it had the finalizer, so `.onDelete()` never ran: call `await t.idle()` before `t.delete()`
   | 'K8SOP_MISSING_RBAC' // the operator needed a permission that its manifests lack: add the call that the message names
   | 'K8SOP_LOST_STATUS' // `up` and `down` lose a status field: return it from both, or list it in `dropped`
