@@ -61,7 +61,7 @@ export function formatLine(version: number): string {
   return `${marked} ${crc32(marked).toString(16).padStart(8, '0')}\n`;
 }
 
-/** @throws as `claimDirectory`, for the content of `FORMAT`. */
+/** Checks the content of `FORMAT`. @throws `STORAGE_FORMAT_NEWER`, `STORAGE_CORRUPT`. */
 export function assertReadable(directory: string, content: string): void {
   const version = Number(/^k8sop-raft ([1-9]\d{0,5}) /.exec(content)?.[1]);
   if (content !== formatLine(version)) throw corrupt(directory, `${fileName} is unreadable`);

@@ -111,7 +111,7 @@ export class LeaseRecord {
 
   /**
    * Watches another candidate's Lease. True once it is released; false if the watch ends first.
-   * @throws as the client does, for example if the role does not grant `watch`.
+   * @throws any error of the request, for example if the role does not grant `watch`.
    */
   async released(signal: AbortSignal): Promise<boolean> {
     const { client, namespace, name } = this.#options;

@@ -62,7 +62,7 @@ export interface OperatorTest extends AsyncDisposable {
     condition?: (object: T) => unknown,
     options?: WaitOptions,
   ): Promise<T>;
-  /** Resolves once the object does not exist. @throws RuntimeError as `until` does */
+  /** Resolves once the object does not exist. @throws RuntimeError `WAIT_TIMEOUT` */
   untilGone(kind: AnyKind, name: string, options?: WaitOptions): Promise<void>;
   /** Resolves once the operator has handled what the test did before: no reconcile is due or in progress. After `within`, it prints the last reconciles as a warning, and keeps waiting. */
   idle(): Promise<void>;

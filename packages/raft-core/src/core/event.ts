@@ -27,7 +27,7 @@ export type RaftEvent =
    * @throws `RAFT_NOT_LEADER`, `RAFT_PROPOSAL_DROPPED`, `RAFT_ENTRY_TOO_LARGE`.
    */
   | { readonly type: 'propose'; readonly commands: readonly Uint8Array[] }
-  /** Change cluster-wide timing. @throws as `propose`. */
+  /** Change cluster-wide timing. @throws `RAFT_NOT_LEADER`, `RAFT_PROPOSAL_DROPPED`, `RAFT_INVALID_INPUT`. */
   | { readonly type: 'proposeTiming'; readonly timing: Timing }
   /**
    * Change membership. `checks: 'enforced'` also requires that a promoted learner has caught up and that a live

@@ -27,7 +27,7 @@ export function propose(state: LeaderState, commands: readonly Uint8Array[]): vo
   for (const command of commands) appendOwn(state, 'command', command);
 }
 
-/** Appends cluster-wide timing. @throws as `propose`. */
+/** Appends cluster-wide timing. @throws `RAFT_PROPOSAL_DROPPED`, `RAFT_INVALID_INPUT`. */
 export function proposeTiming(state: LeaderState, timing: Timing): void {
   const problem = timingProblem(timing, state.options.tickMs);
   if (problem !== undefined) throw new RaftError('RAFT_INVALID_INPUT', `timing rejected: ${problem}`);

@@ -21,7 +21,7 @@ export class ReadAhead {
     this.#loop = loop;
   }
 
-  /** @throws as `LogStore.read`. */
+  /** @throws `STORAGE_OUT_OF_RANGE` if the log lacks `from`; `STORAGE_CORRUPT`. */
   async read({ peer, from, maxBytes }: EntryRequest): Promise<readonly Entry[]> {
     const blocks = this.#blocks; // a read that outlasts the leadership must not fill the next one's map
     const cached = blocks.get(peer) ?? [];

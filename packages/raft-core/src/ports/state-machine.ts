@@ -8,7 +8,7 @@
 import type { LogIndex, Term } from '../ids.ts';
 import type { WaitOptions } from './log-store.ts';
 
-/** One committed command. `data` is the proposer's bytes; not to be mutated. */
+/** One committed command. `data` has the proposer's bytes, as a plain `Uint8Array` on each node and after a restart. Do not change them. */
 export interface Command {
   readonly index: LogIndex;
   readonly term: Term;

@@ -41,7 +41,7 @@ export class KubernetesMembership {
     return this.#set;
   }
 
-  /** Runs until the signal aborts. @throws as `NodeLifecycle.run`. */
+  /** Runs until the signal aborts. @throws a storage failure or a broken invariant of the node. */
   async run(): Promise<void> {
     const { client, settings, clock, signal, found, read, denied } = this.#options;
     void watchReplicas(client, settings, {
@@ -60,7 +60,7 @@ export class KubernetesMembership {
     await this.lifecycle.run();
   }
 
-  /** @throws as `MembershipConfigMap.recordVoters`. */
+  /** @throws `RAFT_NOT_LEADER`, `API_UNREACHABLE`; `RAFT_WRONG_CLUSTER` if the ConfigMap names another cluster, which must stop all writes. */
   async recordVoters(change: VotersChange, signal: AbortSignal): Promise<RecordOutcome> {
     const { clock, confirmVoters } = this.#options;
     return await retryWhileForbidden({ clock, signal }, () =>

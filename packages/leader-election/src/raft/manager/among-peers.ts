@@ -11,7 +11,8 @@ export const lostMajorityAdvice: string =
 
 /**
  * Starts the node, and resolves once it belongs to a cluster. With `.bootstrap('expect')`, all peers are initial members, and only the
- * lowest votes. So that node leads first, and the others only have to ask to join, as every release does. @throws as `RaftDriver.enter`.
+ * lowest votes. So that node leads first, and the others only have to ask to join, as every release does.
+ * @throws `RAFT_WRONG_CLUSTER`, `RAFT_INVALID_OPTION`, `RAFT_STOPPED`, the signal's reason.
  */
 export async function enterAmongPeers(node: RaftNode, settings: RaftSettings, signal: AbortSignal): Promise<void> {
   const contacts = listedIds(settings) ?? [];

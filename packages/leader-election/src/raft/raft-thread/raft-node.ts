@@ -273,24 +273,24 @@ export class RaftNode implements AsyncDisposable {
     return await askToJoin(this.driver, contact, { signal, cluster, problem: (message) => this.#reportPeer(message) });
   }
 
-  /** @throws as `RaftDriver.enter`. */
+  /** @throws `RAFT_WRONG_CLUSTER`, `RAFT_INVALID_OPTION`, `RAFT_STOPPED`, the signal's reason. */
   async enter(options: EnterOptions): Promise<void> {
     const outcome = await this.driver.enter(options);
     this.#hasBootstrapped = outcome === 'bootstrapped';
   }
 
-  /** The only way to write. @throws as `WriteGate.propose`; `RAFT_STOPPED` before `start`. */
+  /** The only way to write. @throws RaftError whose code says whether the command may still commit; `RAFT_STOPPED` before `start`. */
   async propose(command: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     if (this.#writes === undefined) throw new RaftError('RAFT_STOPPED', 'the node was not started');
     return await this.#writes.propose(command, options);
   }
 
-  /** @throws as `leaveCluster`. */
+  /** @throws `RAFT_CHANGE_REFUSED` if the node could not leave within `limitMs`. */
   async leave(limitMs: number, signal: AbortSignal): Promise<void> {
     await leaveCluster(this.driver, { limitMs, signal });
   }
 
-  /** Stops the running node, and bootstraps a cluster on the storage, which must still be empty. @throws as `start`. */
+  /** Stops the running node, and bootstraps a cluster on the storage, which must still be empty. */
   async restart(bootstrap: BootstrapOptions): Promise<void> {
     await this.#stop();
     await this.start(bootstrap);
@@ -313,12 +313,12 @@ export class RaftNode implements AsyncDisposable {
     return this.#storage;
   }
 
-  /** @throws as the function of that name. */
+  /** @throws `RAFT_NOT_LEADER` unless a quorum still follows this node, with exactly these voters. */
   async confirmVoters(voters: readonly Member[]): Promise<void> {
     await confirmVoters(this.driver, voters);
   }
 
-  /** Makes one membership change as leader. @throws as `MembershipLoop.change`. */
+  /** Makes one membership change as leader. @throws `RAFT_NOT_LEADER`, `RAFT_CHANGE_REFUSED`, any error of writing the ConfigMap. */
   async changeMembership(change: ConfigurationChange, options?: ChangeOptions): Promise<void> {
     if (this.#membership === undefined) throw new RaftError('RAFT_STOPPED', 'the node was not started');
     await this.#membership.change(change, options);

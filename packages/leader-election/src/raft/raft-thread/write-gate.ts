@@ -56,7 +56,10 @@ export class WriteGate {
     });
   }
 
-  /** Resolves with the state machine's result. @throws as the driver; `RAFT_NOT_LEADER` also on a displaced leader. */
+  /**
+   * Resolves with the state machine's result.
+   * @throws RaftError whose code says whether the command may still commit; `RAFT_NOT_LEADER` also on a displaced leader.
+   */
   async propose(command: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     if (this.#isFirstWrite) this.observe();
     if (this.#waiting.size === 0 && !this.#mustWait) return await this.#write(command, options);

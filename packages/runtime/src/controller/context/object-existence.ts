@@ -47,7 +47,7 @@ export class ObjectExistence {
     await this.#check;
   }
 
-  /** Reads the object from the server now. @throws as `assertExists`, also when its deletion began during the reconcile. */
+  /** Reads the object from the server now. @throws RuntimeError `OBJECT_DELETED`, also when its deletion began during the reconcile. */
   async confirm(): Promise<KubeObject> {
     const { object, active } = this.#facts;
     const key = keyOf(object);
