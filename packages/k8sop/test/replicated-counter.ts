@@ -1,4 +1,4 @@
-/** The processes of the counter in raft-core's README. */
+/** The processes of the counter in docs/how-to/embed-raft.md. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
