@@ -35,7 +35,11 @@ export interface AdmissionPolicyObject extends KubeObject {
 export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends ClusterManifest<T> {
   protected static override readonly guardedCalls: GuardedCalls = { namespaceSelector: 0 };
 
-  /** Matches these operations on resources of an API group; `''` is the core group, `'*'` all. */
+  /**
+   * Matches these operations on resources of an API group; `''` is the core group, `'*'` all.
+   *
+   * Resources are lower-case plurals. A singular, or a resource of another group, matches nothing and gets no warning.
+   */
   rule(
     operations: readonly AdmissionOperation[],
     apiGroup: string,

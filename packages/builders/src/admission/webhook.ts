@@ -66,7 +66,11 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
     return this.with({ clientConfig: { ...this.state.fields.clientConfig, caBundle: base64(pem) } });
   }
 
-  /** Matches these operations on resources of an API group; `''` is the core group, `'*'` all. */
+  /**
+   * Matches these operations on resources of an API group; `''` is the core group, `'*'` all.
+   *
+   * Resources are lower-case plurals. A singular, or a resource of another group, matches nothing and gets no warning.
+   */
   rule(
     operations: readonly AdmissionOperation[],
     apiGroup: string,

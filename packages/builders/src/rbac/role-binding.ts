@@ -33,7 +33,11 @@ class RoleBindingBuilder<M extends RoleBindingCalls = RoleBindingCalls> extends 
     return new RoleBindingBuilder<never>('').withModel(object);
   }
 
-  /** Binds a Role of the same namespace, by name or builder. Immutable. */
+  /**
+   * Binds a Role of the same namespace, by name or builder. Immutable.
+   *
+   * This does not copy the namespace of a Role builder. Call `.namespace()` on both.
+   */
   role(role: Named): RoleBinding<never> {
     return this.with({ roleRef: roleReference('Role', role) }) as never;
   }

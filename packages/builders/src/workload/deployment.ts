@@ -59,7 +59,7 @@ class DeploymentBuilder<M extends DeploymentCalls = DeploymentCalls> extends Sel
     return this.withSpec({ strategy: { type } });
   }
 
-  /** Replaces pods in a rolling update. `undefined` keeps a strategy that is set; a call without an argument replaces it. */
+  /** Selects a rolling update, also with `{}` or without an argument, in place of an earlier strategy. `undefined` keeps a strategy that is set. */
   rollingUpdate<P extends string>(options: RollingUpdateOptions | RollingUpdateOptions<P> = {}): this {
     const isUndefined = arguments.length > 0 && arguments[0] === undefined;
     const kept = isUndefined ? this.specFields.strategy : undefined;
