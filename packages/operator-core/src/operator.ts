@@ -276,6 +276,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * of all kinds of this operator and its indexes. `where` narrows which changes count. `optional`: the operator works without the
    * kind, too, and begins to watch it when it appears. `metadataOnly: false`: `map` sees, and the cache holds, the `data` of Secrets and
    * ConfigMaps, too. `namespaces` replaces the operator's namespaces for this watch, and `labels` selects the objects to watch.
+   *
+   * For an update, `map` gets the old state as a change of the type `deleted`.
    */
   watches<T extends KubeObject>(
     kind: ResourceKind<T>,
@@ -353,6 +355,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * Only objects that match these label and field selectors, filtered by the server. An object that stops matching loses the
    * finalizer and keeps its children; `.onDelete()` is not called for it. A second call replaces the selectors that it names. It limits no
    * admission rule: use the rule's option `labels`.
+   *
+   * A running reconcile is aborted when its object leaves the selector, also through that reconcile's own write.
    */
   selector(labels: string, fields?: string): this {
     assertQueryForm(labels, '.selector()');

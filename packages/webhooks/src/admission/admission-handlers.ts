@@ -28,6 +28,8 @@ export interface AdmissionRequest<K extends AnyKind> {
  * The cached objects of the kinds that the operator reconciles, owns or watches. A read waits until that kind has synced. It throws for
  * another kind, and for a namespace in which the operator does not watch the kind. Secrets and ConfigMaps lack their `data`, unless they were
  * declared with `metadataOnly: false`.
+ *
+ * Do not edit these objects: all controllers of the process share them.
  */
 export interface AdmissionCache {
   /** Undefined if the cache does not hold the object. @throws RuntimeError `CACHE_NOT_DECLARED` */

@@ -12,6 +12,8 @@ import type { KindUnion, ObjectOf } from './context.ts';
 /**
  * The cached objects of the kinds that a controller reconciles, owns or watches. Secrets and ConfigMaps are there without their `data`,
  * unless they were declared with `metadataOnly: false`.
+ *
+ * Do not edit these objects: all controllers of the process share them.
  */
 export class CachedObjects {
   readonly #controller: string;

@@ -102,7 +102,13 @@ export interface ApplyOptions {
    * selector. `replace` deletes the child and its dependents. `orphan` deletes only the child; its dependents, such as the pods of a
    * StatefulSet, stay and belong to the new one. The apply throws a `RequeueError`, and the next reconcile creates the new child once
    * the old one is gone. Both need permission to `delete` the kind. With either value, a replaced CRD loses all its objects, and a
-   * replaced PersistentVolumeClaim loses its data. @default 'fail'
+   * replaced PersistentVolumeClaim loses its data.
+   *
+   * Quotas other than object counts need room for both children. The child stays if a `nodePort` is out of range. It also stays if the
+   * rejection names no immutable field, and the child is a CRD, a claim, a volume, or a built-in object with fields of other managers. A
+   * new workload gets the manifest's `replicas`, or else its earlier size. It may start with 1 after a restart of the operator, or if it is
+   * a `metadataOnly` Deployment. If the operator may not remove a conflicting default, this option replaces the child.
+   * @default 'fail'
    */
   readonly onImmutable?: OnImmutable;
 }
@@ -255,8 +261,12 @@ export interface Context<K = AnyKind> {
   requeueAt(time: Date): Action;
 
   /**
-   * Makes the cluster match the manifest by server-side apply; sends nothing when it matches already. Fields applied
+   * Makes the cluster match the manifest by server-side apply; sends nothing when the object's known state matches. Fields applied
    * before and omitted now are removed. The namespace defaults to that of the reconciled object.
+   *
+   * For a `metadataOnly` kind, a skipped apply returns your manifest with the stored metadata, unless another manager or a mutator has set
+   * data. The keys of a Secret or a ConfigMap are sorted in each result. A terminating Job with your finalizer is reclaimed, so check its
+   * `deletionTimestamp` before its result.
    * @throws RuntimeError `APPLY_CONFLICT` (another manager owns a field), `OWNER_SCOPE`, `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`.
    * @throws RequeueError while a child is being replaced; see `onImmutable`.
    */
@@ -275,7 +285,11 @@ export interface Context<K = AnyKind> {
     name: string,
     options?: GetOptions,
   ): Promise<Stored<T | ObjectOf<U>> | undefined>;
-  /** The objects in the namespace of the reconciled object, unless `options` select others. Sorted by namespace and name. */
+  /**
+   * The objects in the namespace of the reconciled object, unless `options` select others. Sorted by namespace and name.
+   *
+   * If the reconciled object is cluster-scoped, the call lists all namespaces unless it gets one.
+   */
   list<T extends KubeObject, U extends KindUnion = never>(
     kind: ResourceKind<T> | U,
     options?: ListOptions,

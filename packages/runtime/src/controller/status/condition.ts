@@ -27,6 +27,10 @@ export const Condition: {
    * out, a Job when it is complete, a PersistentVolumeClaim when it is bound, a CRD when it is established, a kind without a status
    * when it exists, and any other when its own `Ready` is true. Pass the results of `ctx.apply`, and declare the kinds in `.owns()` so that their progress triggers a reconcile. With
    * `.uses(Pod, ['list'])` the message adds why pods do not run.
+   *
+   * One workload has the reason `RolledOut`, or `UpdatePending` while `OnDelete` leaves outdated pods. Several children have
+   * `ChildrenReady`. A kind without conditions is `Unknown` with `NoReadyCondition` after a minute. With `.uses(Pod, ['list'])`, the owner
+   * is requeued every 5 s to 5 minutes while it waits.
    */
   readyAs(this: void, ...children: readonly KubeObject[]): Condition;
   readyAs(this: void, child: KubeObject): Condition;
