@@ -178,6 +178,12 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   /**
    * Supplies defaults that a schema cannot express. `fn` returns values, and those that the object lacks are set when it is created or
    * its spec changes. The operator serves it as a mutating webhook. Each call adds a function; they run in order.
+   *
+   * To fill in list items, repeat them: `ports.map((port) => ({ protocol: 'TCP', ...port }))`. For a default list, write `users:
+   * object.spec?.users ?? [admin]`, because a constant list also adds its fields to an item that matches at the same index. A validator's
+   * `previous` gets the defaults too, so older objects pass a check for immutable fields; this holds for a random default, but not for one
+   * from the clock. For that, k8sop calls `fn` with the stored object and no `previous`, so a missing `previous` does not prove that the
+   * object is new.
    */
   defaults(fn: Defaulter<K>): this {
     const { defaulters = [] } = this.#settings.spec;
@@ -246,7 +252,11 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Shows a failing reconcile on its object: the condition `Degraded` becomes `True` with the error as its message, and `False` after the
-   * next success. The status schema needs `conditions`. @default off
+   * next success. The status schema needs `conditions`.
+   *
+   * It becomes `True` at the second failure in a row, or immediately after a `TerminalError`, an invalid manifest or a timeout. Each named
+   * controller has its own line in the message. A `Degraded` that your handler set to `True` is left alone.
+   * @default off
    */
   degradedCondition(enabled = true): this {
     return this.#with({ degradedCondition: enabled });
@@ -370,6 +380,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   /**
    * An index over the cached objects of this kind, or of one that the operator owns or watches: `.index(Secret, 'issuer', …)`. Read by
    * `ctx.list(kind, { index: { name, value } })`, and by the map functions of `.watches()` with `cache.list`. `values` returns a list, or one string.
+   *
+   * If the kind is declared only with `labels`, the index covers the matching objects.
    */
   index(name: string, values: (object: Stored<ObjectOf<K>>) => Iterable<string>): this;
   index<T extends KubeObject>(
