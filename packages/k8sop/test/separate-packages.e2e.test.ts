@@ -249,7 +249,7 @@ describe('raft-core with its store and transport', { timeout: 300_000 }, () => {
     expect(await runExample(alone, examplesOf(alone, name)[0])).toMatchObject(passed);
   });
 
-  it("run the counter of the page Embed Raft, with a fourth voter and through crashes", async () => {
+  it('run the counter of the page Embed Raft, with a fourth voter and through crashes', async () => {
     await alone.write('counter.ts', `${examplesOf(alone, 'raft-core').find((code) => code.includes('class Counter'))}`);
     await using counter = await ReplicatedCounter.in(alone.folder);
     const eventually = (...request: Parameters<typeof counter.request>) =>
