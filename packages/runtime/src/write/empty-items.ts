@@ -4,6 +4,7 @@
  */
 import { isObject } from '@k8sop/builders/internal';
 import type { ApplyOptions, KubeClient } from '../client/kube-client.ts';
+import { candidatesIn } from '../object/candidates.ts';
 import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import type { ResourceKind } from '../object/resource-kind.ts';
 import { applyEntry, type FieldSet, hasKeys, keyedItems } from './field-set.ts';
@@ -51,14 +52,14 @@ function withKeys(value: JsonValue, owned: FieldSet | undefined, needsKeys: (ite
   const list = value as readonly JsonObject[];
   const defaults = Object.keys(entries[0]?.keys ?? {}).map((name) => {
     // The entries hold the key of every item, so a value that they hold more often than the items is the default.
-    const count = (among: readonly JsonObject[], held: unknown): number =>
-      among.filter((one) => one[name] === held).length;
-    const keys = entries.map((entry) => entry.keys);
-    return [name, keys.find((key) => count(keys, key[name]) > count(list, key[name]))?.[name]] as const;
+    const inEntries = Map.groupBy(entries, ({ keys }) => keys[name]);
+    const inItems = Map.groupBy(list, (item) => item[name]);
+    return [name, [...inEntries].find(([held, all]) => all.length > (inItems.get(held)?.length ?? 0))?.[0]] as const;
   });
+  const candidates = candidatesIn(entries, ({ keys }) => keys);
   return list.map((item) => {
     const keyed = { ...item, ...Object.fromEntries(defaults.filter(([name]) => item[name] === undefined)) };
-    const entry = entries.find(({ keys }) => hasKeys(keyed, keys));
+    const entry = candidates(keyed).find(({ keys }) => hasKeys(keyed, keys));
     return entry === undefined ? item : withKeys(needsKeys(item) ? keyed : item, owned[entry.name], needsKeys);
   });
 }

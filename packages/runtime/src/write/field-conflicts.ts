@@ -1,5 +1,6 @@
 /** Conflicts of server-side apply: the fields, their managers, and how to omit them. */
 import type { StatusError } from '../client/status-error.ts';
+import { type Candidates, candidatesIn } from '../object/candidates.ts';
 import type { JsonObject, JsonValue, KubeObject } from '../object/kube-object.ts';
 import { asJson } from '../object/kube-object.ts';
 import type { FieldConflict } from './object-writer.ts';
@@ -51,30 +52,34 @@ function removeAt(value: JsonValue, paths: readonly string[], onAmbiguous: () =>
 }
 
 function longestName(object: JsonObject, path: string): string | undefined {
-  return Object.keys(object)
-    .filter((name) => path.startsWith(`.${name}`) && ['.', '[', ''].includes(path.charAt(1 + name.length)))
-    .toSorted((a, b) => b.length - a.length)[0];
+  if (!path.startsWith('.')) return undefined;
+  const rest = path.slice(1);
+  const names = [...rest.matchAll(/[.[]|$/g)].map(({ index }) => rest.slice(0, index));
+  return names.findLast((name) => Object.hasOwn(object, name));
 }
 
 function removeFromList(list: readonly JsonValue[], paths: readonly string[], onAmbiguous: () => void): JsonValue {
+  const inList = candidatesIn(list);
   const selections = paths.flatMap((path) => {
     const selector = /^\[((?:"(?:[^"\\]|\\.)*"|[^\]"])*)\]/.exec(path);
-    return selector ? [{ items: selectedItems(list, selector[1] ?? ''), below: path.slice(selector[0].length) }] : [];
+    return selector ? [{ items: selectedItems(inList, selector[1] ?? ''), below: path.slice(selector[0].length) }] : [];
   });
   if (selections.some(({ items }) => items.length > 1)) onAmbiguous();
+  const selected = selections.flatMap(({ items, below }) => items.map((item) => ({ item, below })));
+  const byItem = Map.groupBy(selected, ({ item }) => item);
   return list.flatMap((item) => {
-    const below = selections.filter(({ items }) => items.includes(item)).map((selection) => selection.below);
+    const below = (byItem.get(item) ?? []).map((selection) => selection.below);
     const kept = removeAt(item, below, onAmbiguous);
     return kept === undefined ? [] : [kept];
   });
 }
 
 /** `name="app",port=80` selects a list-map item, `="a"` an item of a set. */
-function selectedItems(list: readonly JsonValue[], selector: string): readonly JsonValue[] {
+function selectedItems(inList: Candidates<JsonValue>, selector: string): readonly JsonValue[] {
   const keys: Record<string, JsonValue> = {};
   for (const match of selector.matchAll(/([^=,]*)=("(?:[^"\\]|\\.)*"|[^,]*)/g)) {
     keys[match[1] ?? ''] = JSON.parse(match[2] ?? 'null') as JsonValue;
   }
   const member = keys[''];
-  return member === undefined ? itemsNamed(list, keys) : list.filter((item) => item === member);
+  return member === undefined ? itemsNamed(inList(keys), keys) : inList(member).filter((item) => item === member);
 }

@@ -6,6 +6,7 @@
 import { isObject } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { JsonPatchOperation } from '../client/kube-client.ts';
+import { type Candidates, candidatesIn, positionsIn } from '../object/candidates.ts';
 import { pointerTo, valueAt } from '../object/json-pointer.ts';
 import {
   asJson,
@@ -158,12 +159,15 @@ function mergeFields(place: Place, findings: Findings): JsonObject {
 function mergeItems(list: Place, findings: Findings): JsonArray {
   const wanted = wantedItems(list);
   const owned = keyedItems(list.theirs.reduce<FieldSet>(unionOf, list.ours ?? {}));
-  const stored = (list.live as JsonArray).map((_, index) => storedItem(list, index, owned));
+  const search = { inOwned: candidatesIn(owned, ({ keys }) => keys), inWanted: candidatesIn(wanted) };
+  const stored = (list.live as JsonArray).map((_, index) => storedItem(list, index, search));
+  const byDesired = Map.groupBy(stored, ({ desired }) => desired);
   const values = wanted.map((desired) => {
-    const item = stored.find((one) => one.desired === desired) ?? newItem(list, desired);
+    const item = byDesired.get(desired)?.[0] ?? newItem(list, desired);
     return merge(item, findings) as JsonValue;
   });
   const merged: JsonValue[] = [];
+  const wantedAt = positionsIn(wanted);
   let placed = 0;
   for (const item of stored) {
     if (item.desired === undefined) {
@@ -171,7 +175,7 @@ function mergeItems(list: Place, findings: Findings): JsonArray {
       if (kept !== undefined) merged.push(isObject(kept) ? { ...item.keys, ...kept } : kept);
       continue;
     }
-    const end = Math.max(placed, wanted.indexOf(item.desired) + 1);
+    const end = Math.max(placed, wantedAt(item.desired) + 1);
     merged.push(...values.slice(placed, end));
     placed = end;
   }
@@ -182,17 +186,23 @@ function wantedItems({ desired }: Place): JsonArray {
   return Array.isArray(desired) ? (desired as JsonArray) : [];
 }
 
-/** A stored item, with the item of the manifest that means it. `owned`: the keyed items of all managers. */
-function storedItem(list: Place, index: number, owned: readonly KeyedItem[]): Place {
+interface Search {
+  /** In the keyed items of all managers. */
+  readonly inOwned: Candidates<KeyedItem>;
+  readonly inWanted: Candidates<JsonValue>;
+}
+
+/** A stored item, with the item of the manifest that means it. */
+function storedItem(list: Place, index: number, { inOwned, inWanted }: Search): Place {
   const path = `${list.path}[${index}]`;
   const live = (list.live as JsonArray)[index];
-  const keyed = owned.find(({ keys }) => hasKeys(live, keys));
+  const keyed = inOwned(live).find(({ keys }) => hasKeys(live, keys));
   if (keyed === undefined) {
-    const desired = wantedItems(list).find((item) => sameJson(item, live));
+    const desired = inWanted(live).find((item) => sameJson(item, live));
     return { path, desired, live, keys: {}, ...ownersOf(list, `v:${JSON.stringify(live)}`) };
   }
   const { name, keys } = keyed;
-  const [candidate] = itemsNamed(wantedItems(list), keys);
+  const [candidate] = itemsNamed(inWanted(keys), keys);
   // An omitted key has a default, which only our own item is known to have.
   const isMeant = hasKeys(candidate, keys) || list.ours?.[name] !== undefined;
   return { path, desired: isMeant ? candidate : undefined, live, keys, ...ownersOf(list, name) };

@@ -1,5 +1,6 @@
 /** Whether a server-side apply that succeeds may leave other content in a custom resource than the manifest asks for. Pure. */
 import { kindOf } from '@k8sop/builders/kinds';
+import { type Candidates, candidatesIn } from '../object/candidates.ts';
 import { valueAt } from '../object/json-pointer.ts';
 import { asJson, type JsonArray, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { hasKeys, patchEntries } from './field-set.ts';
@@ -46,17 +47,24 @@ export function missingContainers({ desired, subresource }: Write, stored: KubeO
 
 function countMissing(desired: Value, stored: Value): number {
   if (typeof desired !== 'object' || desired === null) return 0;
-  if (Array.isArray(stored)) return sum(Object.values(desired).map((item) => missingInItem(item, stored as JsonArray)));
+  if (Array.isArray(stored)) {
+    const inStored = candidatesIn(stored as JsonArray);
+    return sum(Object.values(desired).map((item) => missingInItem(item, inStored)));
+  }
   const below = sum(Object.entries(desired).map(([name, part]) => countMissing(part, valueAt(stored, [name]))));
   return stored === undefined || stored === null ? below + 1 : below;
 }
 
 /** The items of other managers lie between ours, so the stored item is the best match among those with the same scalars. */
-function missingInItem(item: Value, stored: JsonArray): number {
+function missingInItem(item: Value, inStored: Candidates<JsonValue>): number {
   if (typeof item !== 'object' || item === null) return 0;
   const scalars = Object.fromEntries(Object.entries(item).filter(([, part]) => typeof part !== 'object'));
-  const counts = stored.filter((one) => hasKeys(one, scalars)).map((one) => countMissing(item, one));
-  return counts.length === 0 ? 0 : Math.min(...counts);
+  let least: number | undefined;
+  for (const one of inStored(scalars)) {
+    if (hasKeys(one, scalars)) least = Math.min(least ?? Infinity, countMissing(item, one));
+    if (least === 0) break;
+  }
+  return least ?? 0;
 }
 
 function sum(counts: readonly number[]): number {

@@ -1,6 +1,7 @@
 /** The part of a stored status that a field manager has set, as `managedFields` records it, without the server's defaults. Pure. */
 import { isObject } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/syntax';
+import { candidatesIn } from '../../object/candidates.ts';
 import {
   asJson,
   type JsonArray,
@@ -115,13 +116,14 @@ function ownEntries(map: JsonObject, place: Place): JsonObject {
 }
 
 function ownItems(list: JsonArray, ours: FieldSet, place: Place): JsonArray {
-  const keyed = keyedItems(ours);
-  const members = setItems(ours);
+  const keyed = candidatesIn(keyedItems(ours), ({ keys }) => keys);
+  const isOurs = ownershipIn(ours);
+  const theirs = place.isConverted ? place.theirs.map(ownershipIn) : [];
   return list.flatMap((item) => {
-    const entry = keyed.find(({ keys }) => hasKeys(item, keys));
+    const entry = keyed(item).find(({ keys }) => hasKeys(item, keys));
     if (entry === undefined) {
-      const isRenamed = place.isConverted && !place.theirs.some((node) => isLeaf(node) || ownsItem(node, item));
-      return isRenamed || members.some((member) => sameJson(member, item)) ? [item] : [];
+      const isRenamed = place.isConverted && !theirs.some((owns) => owns(item));
+      return isRenamed || isOurs(item) ? [item] : [];
     }
     const itemPlace = below(place, entry.name, place.schema?.items);
     const part = ownPart(item, itemPlace) as JsonObject;
@@ -130,10 +132,13 @@ function ownItems(list: JsonArray, ours: FieldSet, place: Place): JsonArray {
   });
 }
 
-function ownsItem(list: FieldSet, item: JsonValue): boolean {
-  return (
-    keyedItems(list).some(({ keys }) => hasKeys(item, keys)) || setItems(list).some((member) => sameJson(member, item))
-  );
+/** Returns whether the node of a list owns an item. A leaf owns all items. */
+function ownershipIn(list: FieldSet): (item: JsonValue) => boolean {
+  if (isLeaf(list)) return () => true;
+  const keyed = candidatesIn(keyedItems(list), ({ keys }) => keys);
+  const members = candidatesIn(setItems(list));
+  return (item) =>
+    keyed(item).some(({ keys }) => hasKeys(item, keys)) || members(item).some((member) => sameJson(member, item));
 }
 
 function below({ applied, ours, theirs, isConverted }: Place, node: string, schema: Schema | undefined): Place {
