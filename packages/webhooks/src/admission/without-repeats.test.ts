@@ -34,6 +34,15 @@ const path = { path: '/', pathType: 'Prefix' };
 type Case = [kind: AnyKind, path: string, old: unknown, item: unknown];
 const titled = (cases: Case[]) => cases.map((one) => [one[1], one[3], one[2], one[0]] as const);
 
+it('finds a repeated item in a long list, also with an omitted default', () => {
+  const many = Array.from({ length: 300 }, (_, port) => ({ port, protocol: 'TCP' }));
+  const policy = (list: readonly object[]) => ({ spec: { ingress: [{ ports: list }] } });
+  const after = policy([...many, { port: 7 }, { port: 7, protocol: 'UDP' }, { port: 300 }, { port: 300 }]);
+  expect(withoutRepeats(policy(many), after, shapeOfKind(NetworkPolicy))).toEqual(
+    policy([...many, { port: 7, protocol: 'UDP' }, { port: 300 }]),
+  );
+});
+
 it.each(
   titled([
     [Pod, 'spec.containers', proxy, { ...proxy, image: 'proxy:2' }],

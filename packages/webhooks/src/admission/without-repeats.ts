@@ -11,6 +11,10 @@ import { type JsonObject, memberOf, objectFrom } from '../json-object.ts';
 import { type Shape, shapeOfType, unknownShape } from './shape.ts';
 
 const containerLists = ['initContainers', 'containers', 'ephemeralContainers'];
+/** In a longer list, comparing each item with each other one would take too long. */
+const maxShortList = 128;
+/** An edited item of a longer list is sought among this many items, from the first that has no origin yet. */
+const maxCandidates = 16;
 
 /** `after` without its repeated items. If it is a list of containers, `taken` has the names that are in use. */
 export function withoutRepeats(before: unknown, after: unknown, given: Shape, taken: readonly unknown[] = []): unknown {
@@ -48,20 +52,44 @@ function listWithoutRepeats(
     // An edited item must stay. An item that shares neither its name nor a field with its origin has replaced it.
     const isEdited =
       nameOf(item) === nameOf(origin) || likeness(origin, item) > 0 || (list.type === undefined && taken.length === 0);
-    return { item: withoutRepeats(origin, item, shape), isAdded: !origins.has(index) || !isEdited };
+    return { item: withoutRepeats(origin, item, shape), index, isAdded: !origins.has(index) || !isEdited };
   });
-  let kept = all;
+  const kept = new Set(all);
+  const groupOf = ({ item }: Entry): string => (all.length > maxShortList ? fingerprintOf(item, shape) : '');
+  const alike = Map.groupBy(all, groupOf);
   for (const added of all.filter(({ isAdded }) => isAdded)) {
-    const [items, index] = [kept.map(({ item }) => item), kept.indexOf(added)];
-    const repeats = ({ item, isAdded }: typeof added, at: number): boolean =>
-      (!isAdded || at < index) &&
-      isSame(item, added.item, shape) &&
-      (shape.type !== '@core.EnvVar' || hasSameEffect(items, index, at));
+    const repeats = (other: Entry): boolean => {
+      const isEarlier = kept.has(other) && (!other.isAdded || other.index < added.index);
+      if (!isEarlier || !isSame(other.item, added.item, shape)) return false;
+      if (shape.type !== '@core.EnvVar') return true;
+      const env = [...kept];
+      return hasSameEffect(itemsOf(env), env.indexOf(added), env.indexOf(other));
+    };
     // Strings may repeat, as in `args`.
     const isUnique = list.isKeyed === true || (list.type !== undefined && isObject(added.item));
-    if (taken.includes(nameOf(added.item)) || (isUnique && kept.some(repeats))) kept = kept.toSpliced(index, 1);
+    if (taken.includes(nameOf(added.item)) || (isUnique && alike.get(groupOf(added))?.some(repeats)))
+      kept.delete(added);
   }
-  return kept.map(({ item }) => item);
+  return itemsOf([...kept]);
+}
+
+interface Entry {
+  readonly item: unknown;
+  readonly index: number;
+  readonly isAdded: boolean;
+}
+
+function itemsOf(entries: readonly Entry[]): readonly unknown[] {
+  return entries.map(({ item }) => item);
+}
+
+/** Equal for values that `isSame`: their scalars, without defaults and quantities. */
+function fingerprintOf(value: unknown, shape: Shape): string {
+  if (shape.type === 'q' || shape.defaultFrom !== undefined || isDefault(value, shape)) return '';
+  if (Array.isArray(value)) return value.map((item) => fingerprintOf(item, shape.at(''))).join('');
+  if (!isObject(value)) return `${String(value)},`;
+  const names = Object.keys(value).sort();
+  return names.map((name) => fingerprintOf(value[name], shape.at(name))).join('');
 }
 
 /** Whether the variable at `old` does what the equal one at `added` does, either beside it or in its stead. */
@@ -100,11 +128,14 @@ function pairItems(before: readonly unknown[], after: readonly unknown[]): Reado
     let previous = -1;
     return items.filter((item) => {
       const key = keyFor(item);
-      const candidates = key === undefined ? [] : (free.get(key) ?? []).filter((at) => !origins.has(at));
+      const all = (key === undefined ? undefined : free.get(key)) ?? [];
+      const candidates = all.slice(0, all.length > maxShortList ? maxCandidates : undefined);
       const rank = (at: number): number => 2 * likeness(item, after[at]) + Number(at > previous);
       const [best] = candidates.sort((a, b) => rank(b) - rank(a));
-      if (best !== undefined) origins.set((previous = best), item);
-      return best === undefined;
+      if (best === undefined) return true;
+      origins.set((previous = best), item);
+      all.splice(all.indexOf(best), 1);
+      return false;
     });
   };
   const left = pairBy(
