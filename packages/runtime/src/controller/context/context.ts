@@ -185,7 +185,8 @@ export interface HandlerContext<K = AnyKind> extends Context<K> {
   /**
    * Changes some fields of `ctx.resource`, or of a result of `get`, `list` or `apply`, with a JSON merge patch. Other fields stay, also
    * those of earlier patches, and the object gains no owner. A list is replaced whole, and only if it is still as it was read. A
-   * patch that is known to change nothing is not sent. Needs permission to `patch` the kind.
+   * patch that is known to change nothing is not sent. Needs permission to `patch` the kind. After 2 MB of results over 16 kB,
+   * pass such a result itself: an edited list in a deep copy of it counts as another writer's change once the object has changed.
    * @throws RequeueError when such a list has changed since `object` was read, or the object was deleted.
    */
   patch<T extends KubeObject>(object: T, patch: NoInfer<Patch<T>>, options?: PatchOptions): Promise<T>;
