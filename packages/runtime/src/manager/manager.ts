@@ -22,6 +22,7 @@ import { resourceName } from '../object/resource-kind.ts';
 import type { Random } from '../random.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import { transferWhileBlocked } from './blocked-leader.ts';
+import { warnIfEndedByBlock } from './ended-by-block.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
 import { type CheckResult, type HealthCheck, type HealthEndpoint, startHealthEndpoint } from './health-endpoint.ts';
 import { declareManagerMetrics } from './manager-metrics.ts';
@@ -122,9 +123,8 @@ export class Manager {
       ready: () => [...this.#readyChecks(), ...(options.readyChecks ?? [])].every((ready) => ready.check().ok),
       informers: () => ports.informers.statuses(),
     });
-    const memoryChecks = processLimits.map((limit) =>
-      memoryWarning(limit, ports.logger, () => cacheSizes(ports.informers)),
-    );
+    const cache = { counts: () => cacheSizes(ports.informers), objects: () => cachedObjects(ports.informers) };
+    const memoryChecks = processLimits.map((limit) => memoryWarning(limit, ports.logger, cache));
     this.#lag = new EventLoopLag({
       clock: ports.clock,
       onLag: (lagMs) => {
@@ -181,6 +181,7 @@ export class Manager {
     await Promise.all(elected.map((controller) => controller.whenSyncedOrBlocked({ signal })));
     if (signal.aborted) return;
     const lead = async (leadership: Leadership): Promise<void> => {
+      using _warning = warnIfEndedByBlock(leadership, { lag: this.#lag, logger: this.#ports.logger, stopping: signal });
       this.#leading += 1;
       try {
         await Promise.all(elected.map((controller) => controller.lead(leadership)));
@@ -311,6 +312,11 @@ function cacheSizes(informers: InformerRegistry): Record<string, number> {
   for (const { kind, size } of informers.statuses())
     sizes[resourceName(kind)] = (sizes[resourceName(kind)] ?? 0) + size;
   return sizes;
+}
+
+function cachedObjects(informers: InformerRegistry): readonly object[] {
+  const all = new Set(informers.statuses().flatMap(({ kind }) => informers.all(kind)));
+  return [...all].flatMap((informer) => informer.list());
 }
 
 function checkController(controller: Controller): CheckResult {

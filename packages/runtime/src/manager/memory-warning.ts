@@ -4,10 +4,15 @@
  */
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../logger.ts';
+import { estimateBytes } from '../object/large-values.ts';
 
 const warnAtShare = 0.8;
 /** Usage must fall below this share before the next warning. */
 const rearmAtShare = 0.7;
+/** A cache below this share of the usage is not its cause. */
+const smallCacheShare = 0.1;
+/** What a cached object needs beside its content. */
+const overheadBytes = 2_000;
 const bytesPerMib = 1024 * 1024;
 
 export interface MemoryLimit {
@@ -49,11 +54,17 @@ export function oldSpaceLimitBytes({ env, execArgv }: Pick<NodeJS.Process, 'env'
   return Number(mib) * bytesPerMib || Number.POSITIVE_INFINITY;
 }
 
-/** Returns the check, to be called periodically. `cached` returns the number of cached objects by resource. */
+export interface CacheUsage {
+  /** The number of cached objects by resource. */
+  counts(): Readonly<Record<string, number>>;
+  objects(): Iterable<object>;
+}
+
+/** Returns the check, to be called periodically. */
 export function memoryWarning(
   { name, limitBytes, usedBytes }: MemoryLimit,
   logger: Logger,
-  cached: () => Readonly<Record<string, number>>,
+  cache: CacheUsage,
 ): () => void {
   let limit = limitBytes();
   let hasWarned = false;
@@ -69,8 +80,20 @@ export function memoryWarning(
       limit: name,
       usedMib: Math.round(used / bytesPerMib),
       limitMib: Math.round(limit / bytesPerMib),
-      cached: cached(),
-      remedy: "raise the container's memory limit, or watch fewer objects with a selector",
+      cached: cache.counts(),
+      remedy: holdsAtLeast(cache, used * smallCacheShare)
+        ? "raise the container's memory limit, or watch fewer objects with a selector"
+        : "the cache is small; raise the container's memory limit, or hold less data in your handlers, for example with a loop instead of Promise.all",
     });
   };
+}
+
+/** Stops at `limitBytes`, so that a large cache does not block the event loop. */
+function holdsAtLeast(cache: CacheUsage, limitBytes: number): boolean {
+  let sizeBytes = 0;
+  for (const object of cache.objects()) {
+    sizeBytes += overheadBytes + estimateBytes(object, limitBytes);
+    if (sizeBytes >= limitBytes) return true;
+  }
+  return false;
 }
