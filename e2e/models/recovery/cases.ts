@@ -107,6 +107,8 @@ export const recoveryCases: readonly RecoveryCase[] = [
     file: runTimeKinds,
     marker: 'new Operator(Mirror)',
     async scenario(t, { Mirror }) {
+      await t.apply(new Namespace('platform'));
+      for (const team of ['a', 'b']) await t.apply(new Namespace(`team-${team}`).label('example.com/team', team));
       await t.apply(policy('platform', 'a'));
       await put(t, Mirror, { source: { ...policyType, name: 'web' } }, 'main', 'platform');
       await t.apply(policy('platform', 'b'));
