@@ -20,8 +20,8 @@ function mayBe(item: JsonValue, sought: JsonValue): boolean {
   return sameJson(item, sought) || hasKeys(item, sought as JsonObject, { defaulted: true });
 }
 
-it('finds the items that a scan finds, in their order, also those that omit a key', () => {
-  fc.assert(
+it('finds the items that a scan finds, in their order, also those that omit a key', async () => {
+  await fc.assert(
     fc.property(list, value, (items, sought) => {
       const matches = (item: JsonValue): boolean => mayBe(item, sought);
       expect(candidatesIn(items)(sought).filter(matches)).toEqual(items.filter(matches));
@@ -29,8 +29,8 @@ it('finds the items that a scan finds, in their order, also those that omit a ke
   );
 });
 
-it('finds the first position of each item', () => {
-  fc.assert(
+it('finds the first position of each item', async () => {
+  await fc.assert(
     fc.property(list, (items) => {
       expect([...items, 'absent'].map(positionsIn(items))).toEqual([...items.map((item) => items.indexOf(item)), -1]);
     }),

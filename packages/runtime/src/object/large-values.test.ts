@@ -17,9 +17,9 @@ it('ends the walk of a circular value', () => {
   expect(() => snapshotOf(circular)).toThrow(/circular/);
 });
 
-it('copies a large value as a JSON round trip does', () => {
+it('copies a large value as a JSON round trip does', async () => {
   const pad = 'x'.repeat(20_000);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.anything({ withDate: true, withBoxedValues: true }), (part) => {
       const value = { pad, part, builder: { toJSON: () => part } };
       expect(snapshotOf(value)).toEqual(JSON.parse(JSON.stringify(value)));
