@@ -47,3 +47,9 @@ it.each([
     namespaceSelector: { matchLabels: { env: 'test' } },
   });
 });
+
+it('.partition() keeps the maxUnavailable of a wrapped StatefulSet', () => {
+  const set = new StatefulSet('db', 'db').container(app).set('spec.updateStrategy.rollingUpdate.maxUnavailable', 2);
+  const { updateStrategy } = StatefulSet.from(set.toJSON()).partition(1).toJSON().spec!;
+  expect(updateStrategy).toEqual({ type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 2, partition: 1 } });
+});
