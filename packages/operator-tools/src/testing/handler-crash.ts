@@ -1,5 +1,5 @@
 /** A test that expects nothing to happen also passes if its handler crashes, and `testOperator` hides the log. */
-import { warnOnce } from '@k8sop/builders/internal';
+import { warningsFailTests, warnOnce } from '@k8sop/builders/internal';
 import { type KubeObject, type LogFields, redactError } from '@k8sop/runtime';
 import type { HandlerResult } from './operator-client.ts';
 import { withSourceLine } from './operator-log.ts';
@@ -22,9 +22,16 @@ export function warnOfLoggedCrash(msg: string, { err, webhook, resource }: LogFi
 }
 
 function warnOfError(handler: string, error: unknown): void {
-  if (!isProgrammingError(error)) return;
+  if (!isProgrammingError(error) || isParseError(error)) return;
   const thrown = describeThrown(redactError(error));
-  warnOnce('K8SOP_HANDLER_CRASHED', thrown, `${handler} crashed with ${thrown}`);
+  const remedy = warningsFailTests() ? '. Correct that line; to reject an input, throw a TerminalError' : '';
+  warnOnce('K8SOP_HANDLER_CRASHED', thrown, `${handler} crashed with ${thrown}${remedy}`);
+}
+
+/** A correct handler lets `new URL()` or `JSON.parse()` reject a user's input, and its test provokes that. */
+function isParseError(error: unknown): boolean {
+  const { name, code, message } = Object(error) as Error & { readonly code?: unknown };
+  return code === 'ERR_INVALID_URL' || (name === 'SyntaxError' && message.includes('JSON'));
 }
 
 function describeThrown(error: unknown): string {

@@ -9,6 +9,12 @@ import { describe, expect, it, vi } from 'vitest';
 const spec = Type.Object({});
 const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec });
 const noJson = await new Response('<html>').json().catch((error: unknown) => error);
+const badJson = await Promise.resolve('{')
+  .then(JSON.parse)
+  .catch((error: unknown) => error);
+const badUrl = await Promise.resolve('no URL')
+  .then((text) => new URL(text))
+  .catch((error: unknown) => error);
 const works = async (): Promise<void> => {};
 const options = { within: '30s' } as const;
 
@@ -21,6 +27,8 @@ describe('a handler that throws', () => {
     [new TypeError('fetch failed'), []],
     [new TypeError('terminated'), []],
     [noJson, []],
+    [badJson, []],
+    [badUrl, []],
     [new Error('the database is down'), []],
     [new TerminalError('reserved'), []],
   ])('causes one warning only for a programming error: %s', async (error, warnings) => {
