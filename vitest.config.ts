@@ -41,6 +41,7 @@ export default defineConfig({
       },
       { extends: true, test: { name: 'conformance', include: conformance, exclude: [installed], ...sharedWorkers } },
       { extends: true, test: { name: 'starts', include: ['e2e/starts/*.test.ts'], fileParallelism: false } },
+      { extends: true, test: { name: 'sizes', include: ['e2e/sizes/*.test.ts'] } },
       { extends: true, test: { name: 'e2e', include: e2e, exclude: [installed], globalSetup, ...sharedWorkers } },
       {
         extends: true,

@@ -35,6 +35,7 @@ jobs:
           - mutants
           - test
           - test:integration
+          - test:sizes
           - test:starts
           - test:versions
     steps:

@@ -17,7 +17,7 @@ const bundleOf = (fill: string): string => Buffer.alloc(200_000, fill).toString(
 const eventually = { timeout: 240_000, interval: 1_000 };
 
 function startReplicator(kubeconfig: string) {
-  const program = join(import.meta.dirname, 'process/replicator-main.ts');
+  const program = join(import.meta.dirname, 'replicator-main.ts');
   const child = spawn(process.execPath, [...nodeArguments, '--max-old-space-size=256', program], {
     env: { ...process.env, KUBECONFIG: kubeconfig, NODE_ENV: 'production' },
   });
