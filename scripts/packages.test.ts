@@ -20,7 +20,7 @@ it('keeps only those links of a packed README that lead to a packed file, and le
   unlinkWhatIsNotPacked(join(folder, 'packed.tgz'), join(root, 'packages/operator'));
 
   expect(runQuietly(folder, 'tar', '-xzOf', 'packed.tgz', 'package/README.md')).toBe(
-    `${kept}, \`packages/operator-core/src/env.ts\`, the guide (\`docs/a.md\`)\n${code}`,
+    `${kept}, \`packages/operator/src/env.ts\`, the guide (\`docs/a.md\`)\n${code}`,
   );
   expect(runQuietly(folder, 'tar', '-tzf', 'packed.tgz')).toBe('package/README.md\npackage/LICENSE-MIT\n');
 });

@@ -17,7 +17,7 @@ describe('a warning', () => {
     captureWarnings();
     withoutNames('a').toJSON();
     const options = { code: 'K8SOP_LOST_LIMIT', detail: `This warning has the name ${noNames}` };
-    expect(process.emitWarning).toHaveBeenCalledExactlyOnceWith(expect.any(String), options);
+    expect(vi.spyOn(process, 'emitWarning')).toHaveBeenCalledExactlyOnceWith(expect.any(String), options);
   });
 
   it('names each object with the mistake once', () => {

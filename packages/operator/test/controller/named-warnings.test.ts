@@ -49,5 +49,5 @@ it('names each object that has the mistake', async () => {
     await ctx.apply(deployment);
   });
   const lines = (await codedLines(operator)).filter(({ code }) => code === 'K8SOP_ZERO_REPLICAS');
-  expect(lines.map(({ object }) => object).sort()).toEqual(['default/a', 'default/b']);
+  expect(lines.map(({ object }) => String(object)).sort()).toEqual(['default/a', 'default/b']);
 });

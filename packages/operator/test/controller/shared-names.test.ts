@@ -7,7 +7,7 @@ import { testOperator } from '../test-operator.ts';
 const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });
 
 it.each([
-  ['warns once if a Service selects a Job with the name of its Deployment', '', 1],
+  ['warns once of each Service that selects a Job with the name of its Deployment', '', 2],
   ['does not warn of a Job with its own name', '-migrate', 0],
 ])('%s', async (_, suffix, count) => {
   const log = new CapturedLog();
