@@ -48,8 +48,8 @@ it.each([
 
 it.each([
   ['that it has applied', [{ manager: 'backups', time: at(2) }], true],
-  ['whose admission ended in the next second', [{ manager: 'backups', time: at(1) }], true],
-  ['that was restored with its managedFields', [{ manager: 'backups', time: at(0) }], false],
+  ['whose admission took 30 s', [{ manager: 'backups', time: '2025-12-31T23:59:32Z' }], true],
+  ['that was restored with its managedFields', [{ manager: 'backups', time: '2025-12-31T23:59:00Z' }], false],
   ['that a restore has created', [{ manager: 'velero', time: at(2) }], false],
 ])('a controller recognises whether it created a Job %s', (_, managedFields, isOwn) => {
   expect(isOwnRun(job('Complete', 3, { managedFields }), 'backups')).toBe(isOwn);

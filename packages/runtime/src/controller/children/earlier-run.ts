@@ -22,8 +22,8 @@ export interface EarlierRunPorts {
 
 /** The garbage collector needs up to 30 s to discover a new CRD. */
 const maxQuietWaitMs = 60_000;
-/** The API server sets the time in `managedFields` before admission, and `creationTimestamp` after it. Both have whole seconds. */
-const admissionMs = 1_000;
+/** The API server sets the time in `managedFields` before admission, and `creationTimestamp` after it. It ends a write after 34 s. */
+const admissionMs = 35_000;
 
 export function isEarlierRun(present: KubeObject, { owner, goneOwners, keeps }: Omit<Actor, 'spec'>): boolean {
   const controller = findControllerRef(present);
