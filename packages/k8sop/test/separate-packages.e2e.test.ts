@@ -250,7 +250,8 @@ describe('raft-core with its store and transport', { timeout: 300_000 }, () => {
   });
 
   it('run the counter of the page Embed Raft, with a fourth voter and through crashes', async () => {
-    await alone.write('counter.ts', `${examplesOf(alone, 'raft-core').find((code) => code.includes('class Counter'))}`);
+    const blocks = codeBlocks(readFileSync(join(checkout, 'docs/how-to/embed-raft.md'), 'utf8'));
+    await alone.write('counter.ts', `${blocks.find(({ code }) => code.includes('class Counter'))?.code}`);
     await using counter = await ReplicatedCounter.in(alone.folder);
     const eventually = (...request: Parameters<typeof counter.request>) =>
       expect.poll(() => counter.request(...request), { timeout: 60_000 });
