@@ -62,6 +62,15 @@ it.each([
   expect(await stored()).toBe(expected);
 });
 
+it.each([
+  { between: 'a patch', send: () => patch({ value: 'other' }) },
+  { between: 'a delete', send: () => writer.delete(configMapKind, key, write) },
+])('does not skip a large apply that follows $between and an equal apply', async ({ send }) => {
+  const manifest = configMap('last', { value: 'wanted', pad });
+  await Promise.all([apply(manifest), send(), apply(manifest, { onConflict: 'take' })]);
+  expect(await stored()).toBe('wanted');
+});
+
 it('applies a waiting manifest as it was at the call', async () => {
   const data = { value: 'given', pad };
   const applying = apply(configMap('last', data));
