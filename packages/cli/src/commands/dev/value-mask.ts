@@ -36,7 +36,8 @@ export class ValueMask {
 
   /** For any output. A value of fewer than 8 characters stays, because it is as likely the name of an object. */
   output(text: string): string {
-    return this.#secrets.name(text);
+    const masked = this.#secrets.name(text);
+    return text.endsWith('\n') && !masked.endsWith('\n') ? `${masked}\n` : masked; // a value may end with the line's newline
   }
 
   written(object: WrittenObject): WrittenObject {
