@@ -56,12 +56,16 @@ it("a recreated owner can remove its own finalizer from its predecessor's Job", 
   expect((await t.get(Job, 'nightly'))?.metadata.uid).not.toBe(first.metadata.uid);
 });
 
+const owning = () => new Operator(Backup).owns(Job, Secret);
+const unwatched = () => new Operator(Backup).owns(Job).uses(Secret, ['get', 'create', 'patch']);
+
 it.each([
-  ['reclaims a restored Job that has finished, and the Secret after it', [new Secret('nightly')], 'nightly'],
-  ['waits at a restored Job that has finished, if it has nothing else to reclaim', [], 'waits'],
-])('a restored owner %s', async (_, others, outcome) => {
+  ['reclaims a restored Job that has finished, and the Secret after it', [new Secret('nightly')], 'nightly', owning],
+  ['also reclaims a Secret that only .uses() declares', [new Secret('nightly')], 'nightly', unwatched],
+  ['waits at a restored Job that has finished, if it has nothing else to reclaim', [], 'waits', owning],
+])('a restored owner %s', async (_, others, outcome, declared) => {
   const outcomes = new Set<string>();
-  const operator = new Operator(Backup).owns(Job, Secret).reconcile(async (ctx) => {
+  const operator = declared().reconcile(async (ctx) => {
     await ctx.apply(job).catch((error: unknown) => {
       outcomes.add('waits');
       throw error;

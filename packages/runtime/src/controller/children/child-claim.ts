@@ -81,7 +81,7 @@ export class ChildClaim {
   /** Whether the deleted owner of `run` may have another child, which the garbage collector would delete while the reconcile waits. */
   #hasSiblingToReclaim(run: KubeObject): boolean {
     const { spec, informers } = this.#ports;
-    if (spec.ownedGroups !== undefined) return true; // children in the groups of `kindsIn` may not be cached
+    if (hasUncachedChildren(spec)) return true;
     const uid = findControllerRef(run)?.uid ?? '';
     const isReclaimable = (child: KubeObject): boolean =>
       isOwnedBy(child, uid) && child.metadata.deletionTimestamp === undefined && !isEarlierRun(child, this.actor());
@@ -140,4 +140,12 @@ export class ChildClaim {
       throw error;
     }
   }
+}
+
+/** Children in the groups of `kindsIn`, and those of a kind that only `.uses()` declares, may be in no cache. */
+function hasUncachedChildren({ ownedGroups, usedGroups = [], extraRequests = [] }: ControllerSpec): boolean {
+  const applies = [...usedGroups, ...extraRequests].some(
+    ({ verbs, subresource }) => verbs.includes('patch') && subresource === undefined,
+  );
+  return ownedGroups !== undefined || applies;
 }
