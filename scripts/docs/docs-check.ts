@@ -21,6 +21,8 @@ import { anchors, type CodeBlock, codeBlocks, links } from './markdown.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const homeOfRootBlocks = 'apps/webapp-operator';
+/** Pages of the manual whose readers install a separate package. */
+const homeOfPage = new Map([['docs/how-to/embed-raft.md', 'packages/raft-core']]);
 const runLimitMs = 60_000;
 const problems: string[] = [];
 
@@ -79,7 +81,7 @@ function inspect(file: string, block: CodeBlock): void {
     problems.push(`${at}: unknown word "${word}" behind ts; use run or nocheck REASON`);
     return;
   }
-  const ownPackage = /^(?:packages|apps)\/[^/]+/.exec(file)?.[0] ?? homeOfRootBlocks;
+  const ownPackage = /^(?:packages|apps)\/[^/]+/.exec(file)?.[0] ?? homeOfPage.get(file) ?? homeOfRootBlocks;
   // In this repository, that package has another name than the `k8sop` that its users import.
   const home = ownPackage === 'packages/k8sop' ? homeOfRootBlocks : ownPackage;
   const path = join(home, '.docs', `${file.replaceAll(/[^a-z0-9]+/gi, '-')}-${block.line}.ts`);
