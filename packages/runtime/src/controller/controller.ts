@@ -25,6 +25,7 @@ import { Advice } from './diagnostics/advice.ts';
 import { BlockedReplacements } from './children/blocked-replacements.ts';
 import { ChildReplacement } from './children/child-replacement.ts';
 import { FormerChildren } from './children/former-children.ts';
+import { PendingApplies } from './children/pending-applies.ts';
 import { BoundedMap } from '../bounded-map.ts';
 import { StatuslessKinds } from './children/statusless-kinds.ts';
 import { controllerMetrics } from './diagnostics/controller-metrics.ts';
@@ -147,6 +148,7 @@ export class Controller {
       pruned: new BoundedMap<string | undefined>(10_000),
       statusless: new StatuslessKinds(ports),
       cleanedUp: new Set<string>(),
+      pendingApplies: new PendingApplies(),
       orphans: this.#orphans,
       triggerWatches: this.#triggerWatches,
       discoveredKinds: new DiscoveredKinds(this.#triggerWatches),

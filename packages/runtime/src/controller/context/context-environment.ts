@@ -10,6 +10,7 @@ import type { Advice } from '../diagnostics/advice.ts';
 import type { BlockedReplacements } from '../children/blocked-replacements.ts';
 import type { ChildReplacement } from '../children/child-replacement.ts';
 import type { FormerChildren } from '../children/former-children.ts';
+import type { PendingApplies } from '../children/pending-applies.ts';
 import type { BoundedMap } from '../../bounded-map.ts';
 import type { StatuslessKinds } from '../children/statusless-kinds.ts';
 import type { ControllerMetrics } from '../diagnostics/controller-metrics.ts';
@@ -45,6 +46,7 @@ export interface ContextEnvironment {
   readonly sharedApplies: BoundedMap<string>;
   /** UIDs of deleted objects for which `onDelete` has completed, and which wait for their children. */
   readonly cleanedUp: Set<string>;
+  readonly pendingApplies: PendingApplies;
   /** By child, the UID of the owner that has pruned it. */
   readonly pruned: BoundedMap<string | undefined>;
   readonly orphans: OrphanDeletions;

@@ -28,6 +28,8 @@ import { checkAction } from '../loop/reconcile-outcome.ts';
 
 /** How often a deleted object checks on children that are blocked by finalizers. */
 const childCheckMs = 60_000;
+/** How often it checks on the applies of its earlier reconciles, whose children would otherwise outlive it. */
+const applyCheckMs = 200;
 
 /** Either the requeue that `onDelete` returned, or the object without our finalizers. */
 export type Finalized = { readonly action: Action } | { readonly left: KubeObject | undefined };
@@ -46,6 +48,7 @@ export async function finalizeObject(
     return { left: facts.object };
   }
   const { uid = '' } = facts.object.metadata;
+  if (environment.pendingApplies.has(uid)) return { action: { type: 'requeue', afterMs: applyCheckMs, exact: true } };
   let object = await orphans.annotate(facts.object, write);
   if (object !== undefined && spec.onDelete !== undefined && !cleanedUp.has(uid)) {
     const action = await callHandler(environment, { ...facts, object }, spec.onDelete);
