@@ -5,7 +5,8 @@ import { codeOf, type WarningName } from './warning-name.ts';
  * and knows nothing of the operator's log.
  */
 export function isDisabled(name: WarningName): boolean {
-  const { env = {}, execArgv = [] }: Partial<NodeJS.Process> = globalThis.process ?? {}; // a browser has no process
+  const env = globalThis.process?.env ?? {}; // a browser has no process
+  const execArgv = globalThis.process?.execArgv ?? [];
   const flags = [env['NODE_OPTIONS'] ?? '', ...execArgv].join(' ');
   const disabled = [...flags.matchAll(/--disable[-_]warning[= ]+"?([^\s"]+)/g)].map(([, value]) => value);
   return disabled.includes(name) || disabled.includes(codeOf(name));

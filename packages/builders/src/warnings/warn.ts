@@ -39,7 +39,7 @@ export function warn(name: WarningName, message: string): void {
 }
 
 export function warningsFailTests(): boolean {
-  const { env = {} }: Partial<NodeJS.Process> = globalThis.process ?? {};
+  const env = globalThis.process?.env ?? {};
   return env['K8SOP_TEST_WARNINGS'] === 'fail';
 }
 

@@ -1,5 +1,5 @@
 /** A test that expects nothing to happen also passes if its handler crashes, and `testOperator` hides the log. */
-import { warningsFailTests, warnOnce } from '@k8sop/builders/internal';
+import { isObject, warningsFailTests, warnOnce } from '@k8sop/builders/internal';
 import { type KubeObject, type LogFields, redactError } from '@k8sop/runtime';
 import type { HandlerResult } from './operator-client.ts';
 import { withSourceLine } from './operator-log.ts';
@@ -30,8 +30,8 @@ function warnOfError(handler: string, error: unknown): void {
 
 /** A correct handler lets `new URL()` or `JSON.parse()` reject a user's input, and its test provokes that. */
 function isParseError(error: unknown): boolean {
-  const { name, code, message } = Object(error) as Error & { readonly code?: unknown };
-  return code === 'ERR_INVALID_URL' || (name === 'SyntaxError' && message.includes('JSON'));
+  if (error instanceof SyntaxError) return error.message.includes('JSON');
+  return isObject(error) && error['code'] === 'ERR_INVALID_URL';
 }
 
 function describeThrown(error: unknown): string {

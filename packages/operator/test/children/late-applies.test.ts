@@ -1,7 +1,7 @@
 import { ConfigMap, Namespace } from '@k8sop/builders';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { testOperator } from '../test-operator.ts';
-import { Site, site, sites } from './child-fixtures.ts';
+import { type Ctx, Site, site, sites } from './child-fixtures.ts';
 
 it("deletes the children that the rest of a failed Promise.all creates after its owner's deletion", async () => {
   const copies = Array.from({ length: 70 }, (_, index) =>
@@ -9,15 +9,16 @@ it("deletes the children that the rest of a failed Promise.all creates after its
   );
   const failed = Promise.withResolvers<void>();
   const applied = Promise.withResolvers<unknown>();
-  const operator = sites(async (ctx) => {
-    if (ctx.attempt > 1) {
-      failed.resolve();
-      throw new Error('the retry fails before its applies');
-    }
+  const first = async (ctx: Ctx): Promise<void> => {
     const applies = copies.map((copy) => ctx.apply(copy));
     applied.resolve(Promise.allSettled(applies));
     await Promise.all([...applies, Promise.reject(new Error('one branch fails'))]);
-  });
+  };
+  const retry = async (): Promise<void> => {
+    failed.resolve();
+    throw new Error('the retry fails before its applies');
+  };
+  const operator = sites(vi.fn<typeof first>(retry).mockImplementationOnce(first));
   await using t = await testOperator(operator.withFinalizer());
   await t.apply(new Namespace('team'));
   t.api.inject({ verb: 'patch', resource: 'configmaps' }, { delayMs: 1_000 });
