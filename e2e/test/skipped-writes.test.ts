@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConfigMap, Job, Secret } from '@k8sop/builders/kinds';
 import { type AnyKind, Condition, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
+import { type Clock, systemClock } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
 import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
@@ -69,7 +70,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
   afterAll(() => resources.disposeAsync(), 60_000);
 
   /** Applies the Feed `name`, and runs `steps` as its first reconcile in a new operator. */
-  async function inReconcile<T>(name: string, steps: (ctx: Context) => Promise<T>): Promise<T> {
+  async function inReconcile<T>(name: string, steps: (ctx: Context) => Promise<T>, clock?: Clock): Promise<T> {
     await apply(feeds, Feed, name, { spec: { a: '1', b: '2' } });
     const ended = Promise.withResolvers<T>();
     let first: Promise<void> | undefined;
@@ -80,7 +81,7 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
       .namespaces(namespace)
       .owns(ConfigMap, Job, { kind: Secret, deletable: true })
       .probes(false);
-    await using _running = RunningOperator.launch(kubeconfig, operator);
+    await using _running = RunningOperator.launch(kubeconfig, operator, clock);
     return await ended.promise;
   }
 
@@ -106,14 +107,21 @@ describe.for(['the embedded server', 'a real control plane'])('on %s', { timeout
     ]);
   });
 
-  it('patches false again into a custom resource that has dropped it', async () => {
-    const patched = await inReconcile('dropped', async (ctx) => {
+  it('patches false again after a minute into a custom resource that has dropped it', async () => {
+    let skippedMs = 0;
+    const clock = { ...systemClock, nowMs: () => systemClock.nowMs() + skippedMs };
+    const patch = { spec: { on: false } } as never;
+    const steps = async (ctx: Context) => {
       mutations.set('dropped', [{ op: 'remove', path: '/spec/on' }]);
-      const dropped = await ctx.patch(ctx.resource, { spec: { on: false } } as never);
+      const dropped = await ctx.patch(ctx.resource, patch);
       mutations.delete('dropped');
-      return ctx.patch(dropped, { spec: { on: false } } as never);
-    });
-    expect(patched).toHaveProperty('spec.on', false);
+      const soon = await ctx.patch(dropped, patch);
+      skippedMs = 60_000;
+      return { soon, later: await ctx.patch(soon, patch) };
+    };
+    const { soon, later } = await inReconcile('dropped', steps, clock);
+    expect(soon).not.toHaveProperty('spec.on');
+    expect(later).toHaveProperty('spec.on', false);
   });
 
   it('leaves a Job alone after a restart, although its false was dropped at its creation', async () => {
