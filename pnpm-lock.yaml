@@ -151,17 +151,17 @@ importers:
   apps/ha-webapp-operator:
     dependencies:
       '@k8sop/builders':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/builders
       '@k8sop/operator':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/operator
     devDependencies:
       '@k8sop/apiserver':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/apiserver
       '@k8sop/cli':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/cli
       '@types/node':
         specifier: ^24.0.0
@@ -179,11 +179,11 @@ importers:
   apps/manifests:
     dependencies:
       '@k8sop/builders':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/builders
     devDependencies:
       '@k8sop/apiserver':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/apiserver
       '@types/node':
         specifier: ^24.0.0
@@ -226,10 +226,10 @@ importers:
   apps/replicated-kv:
     dependencies:
       '@k8sop/raft-core':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/raft-core
       '@k8sop/raft-level':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/raft-level
     devDependencies:
       '@types/node':
@@ -245,17 +245,17 @@ importers:
   apps/sidecar-injector:
     dependencies:
       '@k8sop/builders':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/builders
       '@k8sop/operator':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/operator
     devDependencies:
       '@k8sop/apiserver':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/apiserver
       '@k8sop/cli':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/cli
       '@types/node':
         specifier: ^24.0.0
