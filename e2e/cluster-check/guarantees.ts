@@ -106,17 +106,27 @@ async function deletion(site: Site): Promise<string> {
 }
 
 async function rest(site: Site): Promise<string> {
-  let runs = 0;
-  await using _operator = site.run(subject(site.places, () => (runs += 1)));
+  const uids: (string | undefined)[] = [];
+  await using _operator = site.run(subject(site.places, (check) => uids.push(check.metadata.uid)));
   await create(site, 'rest');
   await reconciled(site, 'rest', 'first');
-  await delay(requeueMs);
-  const before = { runs, requests: site.relay.requestCount };
+  await untilEachIsRequeued(site, uids);
+  const before = { reconciles: uids.length, requests: site.relay.requestCount };
   await delay(restMs);
+  const reconciles = uids.length - before.reconciles;
   const sent = site.relay.requestCount - before.requests;
-  if (runs === before.runs) throw new Error(`no reconcile within ${restMs} ms`);
-  if (sent > 0) throw new Error(`${runs - before.runs} reconciles with nothing to do sent ${sent} requests`);
-  return `${runs - before.runs} reconciles with nothing to do sent no request`;
+  if (reconciles === 0) throw new Error(`no reconcile within ${restMs} ms`);
+  if (sent > 0) throw new Error(`${reconciles} reconciles with nothing to do sent ${sent} requests`);
+  return `${reconciles} reconciles with nothing to do sent no request`;
+}
+
+/** A new process reads each ConfigMap once, also for the objects of earlier checks. `uids` gains an item with each reconcile. */
+async function untilEachIsRequeued({ objects, places }: Site, uids: readonly (string | undefined)[]): Promise<void> {
+  for (const namespace of [places.tried, places.calm]) {
+    for (const { metadata } of await objects.list(Check, { namespace })) {
+      while (uids.filter((uid) => uid === metadata.uid).length < 2) await delay(50);
+    }
+  }
 }
 
 async function outage(site: Site): Promise<string> {

@@ -1,6 +1,7 @@
 /** The operator that the check runs: a minimal version of what most operators do. */
 import { ConfigMap } from '@k8sop/builders/kinds';
 import { Action, type Context, customResource, LeaseElection, Manager, Operator } from '@k8sop/operator';
+import type { KubeObject } from '@k8sop/runtime';
 import { Type } from 'typebox';
 
 export const Check = customResource({
@@ -30,10 +31,10 @@ export const farewellOf = (check: string): string => `${check}-farewell`;
  * Two controllers, so that one can continue while the other lacks a permission. `onReconcile` is called for each
  * reconcile.
  */
-export function subject({ tried, calm }: Places, onReconcile: () => void = () => {}): Manager {
+export function subject({ tried, calm }: Places, onReconcile: (check: KubeObject) => void = () => {}): Manager {
   const operator = new Operator(Check)
     .reconcile(async (ctx) => {
-      onReconcile();
+      onReconcile(ctx.resource);
       return reconcile(ctx);
     })
     .onDelete(async (ctx) => {
