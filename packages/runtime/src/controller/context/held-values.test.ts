@@ -34,12 +34,13 @@ async function survivors(record: (object: ReturnType<typeof configMap>) => void)
 it.each(['onStored', 'onFailed'] as const)('holds a bounded amount of manifests after %s', async (end) => {
   const applied = new AppliedManifests();
   const count = await survivors((object) => {
-    applied.add(object);
+    applied.add(qualifiedName(object), object);
     applied[end](qualifiedName(object), object);
   });
   expect(count).toBe(7);
   expect(applied.has(configMap('c-29'))).toBe(true);
-  expect(applied.add(configMap('c-29', {}))).toBe(end === 'onStored');
+  const emptied = configMap('c-29', {});
+  expect(applied.add(qualifiedName(emptied), emptied)).toBe(end === 'onStored');
 });
 
 it('holds a bounded amount of results, and the original of each copy that the handler holds', async () => {
