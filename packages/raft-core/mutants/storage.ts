@@ -99,7 +99,7 @@ export const storageMutants: readonly Mutant[] = [
     ['has a durable name', 'LogDatabase.write', 'this.#names.syncNewest()', 'Promise.resolve()'],
     ['has a durable name', 'LogDatabase.#put', 'this.#names.syncNewest()', 'Promise.resolve()'],
     ['during a removal', 'LogFileNames.syncNewest', '!this.#isRemoving', 'true'],
-    ['after a removal', 'LogFileNames.beginRemoval', 'this.#sizeBytes = Number.POSITIVE_INFINITY;', ''],
+    ['after a removal', 'LogFileNames.beginRemoval', 'this.close();', ''],
   ]),
   ...mutantsOf('backups', 'backup', [
     ['a file inside the directory', 'backupDataDirectory', 'file.startsWith(directory + sep)', 'false'],

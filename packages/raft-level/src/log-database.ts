@@ -156,6 +156,7 @@ export class LogDatabase {
 
   async close(): Promise<void> {
     await this.#level.close();
+    this.#names.close();
   }
 
   /** Unlike a chained batch, a put creates no native object that the garbage collector must finalize. */

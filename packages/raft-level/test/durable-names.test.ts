@@ -2,7 +2,7 @@
  * A power loss loses each write that no sync followed, and each new name that no sync of its directory followed,
  * however well the file itself was synced.
  */
-import { constants, readdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, constants, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { configurationOf } from '@k8sop/raft-core';
@@ -99,13 +99,17 @@ it.each([
 ])('a new log file gets a durable name %s a removal that has filled the previous file', async (_, beforeAppend) => {
   const folder = newDirectory();
   const names = new LogFileNames(folder);
-  writeFileSync(join(folder, '999999.log'), 'append');
-  await names.syncNewest();
+  const append = (name: string): Promise<void> => {
+    appendFileSync(join(folder, name), 'append');
+    return names.syncNewest();
+  };
+  await append('999999.log');
+  await append('999999.log');
   const removal = names.beginRemoval();
-  writeFileSync(join(folder, '999999.log'), 'append, removal');
+  await append('999999.log');
+  appendFileSync(join(folder, '999999.log'), 'removal');
   beforeAppend(removal);
-  writeFileSync(join(folder, '1000000.log'), 'append');
-  await names.syncNewest();
+  await append('1000000.log');
   expect(durable.get(folder)).toContain('1000000.log');
 });
 
