@@ -253,4 +253,4 @@ const unavailable = (): Promise<never> =>
     new RuntimeError('REPLICATION_UNAVAILABLE', 'replicated state needs .withLeaderElection(new RaftConfig(…))'),
   );
 
-const noReplication: ReplicatedState = { get: unavailable, put: unavailable, cas: unavailable };
+const noReplication: ReplicatedState = { get: unavailable, list: unavailable, put: unavailable, cas: unavailable };

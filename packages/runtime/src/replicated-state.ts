@@ -4,8 +4,17 @@
  */
 
 export interface ReplicatedState {
-  /** Latest committed value; `undefined` when the key is absent. @throws `REPLICATION_UNAVAILABLE` off the leader. */
+  /**
+   * Latest committed value; `undefined` when the key is absent. It waits for earlier writes of the key, including aborted ones.
+   * @throws `REPLICATION_UNAVAILABLE` off the leader.
+   */
   get(key: string, options: { readonly signal: AbortSignal }): Promise<Uint8Array | undefined>;
+  /**
+   * The entries whose keys begin with `prefix`, at one instant and ordered by key. It waits for earlier writes, as `get` does.
+   * The runtime always provides it; it is optional for contexts that you implement yourself.
+   * @throws `OPTION_INVALID` for over 10,000 entries or 16 MiB; `REPLICATION_UNAVAILABLE` off the leader.
+   */
+  list?(prefix: string, options: { readonly signal: AbortSignal }): Promise<ReadonlyMap<string, Uint8Array>>;
   /** Resolves once applied on a quorum. @throws `REPLICATION_UNAVAILABLE` off the leader. */
   put(key: string, value: Uint8Array, options: { readonly signal: AbortSignal }): Promise<void>;
   /**

@@ -15,6 +15,7 @@ export class LocalRaft {
     const replicated: ReplicatedState = new ReplicatedMap(() => ({
       propose: (data) => (crashed?.aborted === true ? new Promise<never>(() => {}) : this.#commit(data)),
       read: (key) => this.#read(key),
+      list: (prefix) => asMessage(this.#machine.list(prefix)),
     }));
     return { open: async () => ({ gate, replicated, [Symbol.asyncDispose]: async () => {} }) };
   }

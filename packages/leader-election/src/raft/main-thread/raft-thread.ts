@@ -13,6 +13,7 @@ import {
 import type { CertificateExpiry } from '@k8sop/raft-grpc';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import type { WantedReplicas } from '../raft-thread/membership-plan.ts';
+import type { KvListing } from '../protocol/kv-listing.ts';
 import type { NodeReport } from '../protocol/node-report.ts';
 import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
@@ -140,6 +141,10 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
 
   async read(key: string): Promise<Uint8Array | undefined> {
     return (await this.#ask({ type: 'read', key })) as Uint8Array | undefined;
+  }
+
+  async list(prefix: string): Promise<KvListing> {
+    return (await this.#ask({ type: 'list', prefix })) as KvListing;
   }
 
   async confirm(): Promise<void> {

@@ -7,12 +7,17 @@ const { signal } = new AbortController();
 const bytes = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text));
 const never = new Promise<never>(() => {});
 
-/** A map without a cluster: each proposal is committed immediately. */
-function openMap(maxBytes?: number): ReplicatedMap {
+/** A map without a cluster: each proposal is committed once `disk` has resolved. */
+function openMap(maxBytes?: number, disk?: Promise<void>): ReplicatedMap {
   const machine = new KvStateMachine(maxBytes);
   return new ReplicatedMap(() => ({
-    propose: async (data) => (await machine.apply([{ index: 1, term: 1, data }]))[0] ?? new Uint8Array(0),
+    propose: async (data) => {
+      await disk;
+      const [result = new Uint8Array(0)] = await machine.apply([{ index: 1, term: 1, data }]);
+      return result;
+    },
     read: async (key) => machine.get(key),
+    list: async (prefix) => machine.list(prefix),
   }));
 }
 
@@ -33,7 +38,7 @@ describe('the replicated state of an operator', () => {
     const refused = async (): Promise<never> => {
       throw new RaftError('RAFT_NOT_LEADER', 'node 2 leads', { leaderId: 2 });
     };
-    const map = new ReplicatedMap(() => ({ propose: refused, read: refused }));
+    const map = new ReplicatedMap(() => ({ propose: refused, read: refused, list: refused }));
     const attempts = [
       map.get('a', { signal }),
       map.put('a', bytes('x'), { signal }),
@@ -48,7 +53,7 @@ describe('the replicated state of an operator', () => {
   });
 
   it('rejects a value that is too large for a log entry before it is proposed, and names the key and sizes', async () => {
-    const map = new ReplicatedMap(() => ({ propose: () => never, read: () => never }));
+    const map = new ReplicatedMap(() => ({ propose: () => never, read: () => never, list: () => never }));
     await expect(map.put('large', new Uint8Array(1024 * 1024), { signal })).rejects.toMatchObject({
       code: 'OPTION_INVALID',
       message: expect.stringMatching(/^replicated key "large": key and value have \d+ B, at most 1047552 B fit$/),
@@ -72,16 +77,53 @@ describe('the replicated state of an operator', () => {
       proposed.push(command);
       throw new RaftError('RAFT_NOT_LEADER', 'node 2 leads', { leaderId: 2 }); // unhandled, it would crash the process
     };
-    const map = new ReplicatedMap(() => ({ propose, read: () => never }));
+    const map = new ReplicatedMap(() => ({ propose, read: () => never, list: () => never }));
     await expect(map.put('a', bytes('x'), { signal: AbortSignal.abort(new Error('over')) })).rejects.toThrow('over');
     expect(proposed).toEqual([]);
   });
 
   it('stops waiting when its signal aborts', async () => {
-    const map = new ReplicatedMap(() => ({ propose: () => never, read: () => never }));
+    const map = new ReplicatedMap(() => ({ propose: () => never, read: () => never, list: () => never }));
     const stop = new AbortController();
     const waiting = map.get('a', { signal: stop.signal });
     stop.abort(new Error('enough'));
     await expect(waiting).rejects.toThrow('enough');
+  });
+
+  it('lists the entries below a prefix, ordered by key', async () => {
+    const map = openMap();
+    for (const key of ['p/b', 'q/a', 'p/a', 'p']) await map.put(key, bytes(key), { signal });
+    expect([...(await map.list('p/', { signal }))]).toEqual([
+      ['p/a', bytes('p/a')],
+      ['p/b', bytes('p/b')],
+    ]);
+  });
+
+  it.each([
+    { limit: '10,000 entries', count: 10_000, entryBytes: 8 },
+    { limit: '16 MiB', count: 32, entryBytes: 512 * 1024 },
+  ])('lists $limit, and rejects more', async ({ count, entryBytes }) => {
+    const map = openMap();
+    for (let index = 0; index < count; index++)
+      await map.put(`p/${index}`.padEnd(8), new Uint8Array(entryBytes - 8), { signal });
+    expect((await map.list('p/', { signal })).size).toBe(count);
+    await map.put('p/', new Uint8Array(0), { signal });
+    await expect(map.list('p/', { signal })).rejects.toMatchObject({
+      code: 'OPTION_INVALID',
+      message: 'replicated prefix "p/": the list exceeds 10000 entries or 16 MiB; list longer prefixes, one at a time',
+    });
+  });
+
+  it('lets get and list wait for an aborted write of their keys, and not for other writes', async () => {
+    const disk = Promise.withResolvers<void>();
+    const map = openMap(undefined, disk.promise);
+    const stop = new AbortController();
+    const write = map.put('p/a', bytes('late'), stop);
+    stop.abort(new Error('enough'));
+    await expect(write).rejects.toThrow('enough');
+    const reads = Promise.all([map.get('p/a', { signal }), map.list('p/', { signal })]);
+    expect([await map.get('p/b', { signal }), await map.list('q/', { signal })]).toEqual([undefined, new Map()]);
+    disk.resolve();
+    expect(await reads).toEqual([bytes('late'), new Map([['p/a', bytes('late')]])]);
   });
 });

@@ -3,20 +3,37 @@ import { assertBytes, isRaftError } from '@k8sop/raft-core';
 import { type ReplicatedState, RuntimeError } from '@k8sop/runtime';
 import { redactedMessageOf } from '@k8sop/runtime/internal';
 import { encodeCommand, type KvCommand, kvResult } from '../protocol/kv-command.ts';
+import { maxListedBytes, maxListedEntries } from '../protocol/kv-listing.ts';
+import { PendingWrites } from './pending-writes.ts';
 import type { RaftThread } from './raft-thread.ts';
 
 /** Key and value together: 1 MiB less what the log adds. */
 const maxEntryBytes = 1024 * 1024 - 1024;
 
 export class ReplicatedMap implements ReplicatedState {
-  readonly #thread: () => Pick<RaftThread, 'propose' | 'read'>;
+  readonly #thread: () => Pick<RaftThread, 'propose' | 'read' | 'list'>;
+  readonly #pending = new PendingWrites();
 
-  constructor(thread: () => Pick<RaftThread, 'propose' | 'read'>) {
+  constructor(thread: () => Pick<RaftThread, 'propose' | 'read' | 'list'>) {
     this.#thread = thread;
   }
 
   async get(key: string, { signal }: { readonly signal: AbortSignal }): Promise<Uint8Array | undefined> {
+    await this.#waitFor(() => this.#pending.ofKey(key), signal);
     return await this.#waitFor(() => this.#thread().read(key), signal);
+  }
+
+  async list(prefix: string, { signal }: { readonly signal: AbortSignal }): Promise<ReadonlyMap<string, Uint8Array>> {
+    await this.#waitFor(() => this.#pending.ofPrefix(prefix), signal);
+    const listing = await this.#waitFor(() => this.#thread().list(prefix), signal);
+    if (listing === 'tooLarge') {
+      const limit = `${maxListedEntries} entries or ${maxListedBytes / 2 ** 20} MiB`;
+      throw new RuntimeError(
+        'OPTION_INVALID',
+        `replicated prefix ${JSON.stringify(prefix)}: the list exceeds ${limit}; list longer prefixes, one at a time`,
+      );
+    }
+    return new Map(listing.toSorted(([a], [b]) => (a < b ? -1 : 1)));
   }
 
   async put(key: string, value: Uint8Array, { signal }: { readonly signal: AbortSignal }): Promise<void> {
@@ -43,7 +60,7 @@ export class ReplicatedMap implements ReplicatedState {
         `replicated key ${JSON.stringify(command.key)}: key and value have ${encoded.byteLength} B, at most ${maxEntryBytes} B fit`,
       );
     }
-    const [result = kvResult.malformed] = await this.#waitFor(() => this.#thread().propose(encoded), signal);
+    const [result = kvResult.malformed] = await this.#waitFor(() => this.#propose(command.key, encoded), signal);
     if (result === kvResult.full) {
       throw new RuntimeError(
         'REPLICATION_UNAVAILABLE',
@@ -51,6 +68,12 @@ export class ReplicatedMap implements ReplicatedState {
       );
     }
     return result;
+  }
+
+  #propose(key: string, command: Uint8Array): Promise<Uint8Array> {
+    const proposal = this.#thread().propose(command);
+    this.#pending.add(key, proposal);
+    return proposal;
   }
 
   async #waitFor<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {

@@ -89,6 +89,7 @@ export type ToThread =
   | { readonly type: 'ask'; readonly request: number; readonly contact: NodeId; readonly cluster: ClusterName }
   | { readonly type: 'propose'; readonly request: number; readonly command: Uint8Array }
   | { readonly type: 'read'; readonly request: number; readonly key: string }
+  | { readonly type: 'list'; readonly request: number; readonly prefix: string }
   /** Confirm with a quorum that this node is still the leader. */
   | { readonly type: 'confirm'; readonly request: number }
   /** Also confirm that these are the current voters. */
