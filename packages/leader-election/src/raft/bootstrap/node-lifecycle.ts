@@ -32,6 +32,7 @@ import { electionGraceMs, fewestReplicas, listedIds, type RaftSettings } from '.
 import { ReportLimiter } from '../protocol/report-limiter.ts';
 import { type ReplicaReading, wants } from '../main-thread/wanted-replicas.ts';
 import { missingVoters } from './missing-voters.ts';
+import { forbiddenVerb, rbacAdvice } from './rbac-advice.ts';
 import { missingVotersAdvice, type RecoveryAdvice, recoveryCommand, restoredClusterAdvice } from './recovery-advice.ts';
 
 export interface NodeLifecycleOptions {
@@ -136,11 +137,9 @@ export class NodeLifecycle {
       signal,
       sleep: (delayMs) => sleep(clock, delayMs, { signal }),
       onRetry: (error, delayMs) => {
-        doing(`waiting for the membership ConfigMap: ${redactedMessageOf(error)}`);
-        log('warn', 'raft: waiting for the membership ConfigMap', {
-          error: redactedMessageOf(error),
-          retryMs: delayMs,
-        });
+        const failure = describeFailure(error, settings);
+        doing(waitingAfter(failure));
+        log('warn', 'raft: waiting for the membership ConfigMap', { ...failure, retryMs: delayMs });
       },
     });
     await node.start(beginning.type === 'bootstrap' ? beginning.bootstrap : undefined);
@@ -162,8 +161,9 @@ export class NodeLifecycle {
         this.#suspectedAtMs = undefined;
         this.#unrecordedAtMs = undefined; // the leader cannot write it either
         this.#outlook = undefined;
-        doing(`waiting for the membership ConfigMap: ${redactedMessageOf(error)}`);
-        this.#report('warn', 'raft: cannot find the cluster; retrying', { error: redactedMessageOf(error) });
+        const failure = describeFailure(error, this.#options.settings);
+        doing(waitingAfter(failure));
+        this.#report('warn', 'raft: cannot find the cluster; retrying', failure);
         check = 'waits';
       }
       if (check === 'superseded') return;
@@ -447,6 +447,18 @@ export class NodeLifecycle {
     const line = `${message} ${JSON.stringify(fields)}`.replaceAll(/\d+/g, '#');
     this.#limiter.oncePerMinute(line, () => this.#options.log(level, message, fields));
   }
+}
+
+/** A failed request for the membership ConfigMap, as fields of a log line. */
+type Failure = { readonly error: string; readonly fix?: string };
+
+function describeFailure(error: unknown, settings: NodeLifecycleOptions['settings']): Failure {
+  const advice = forbiddenVerb(error) === undefined ? {} : { fix: rbacAdvice(settings) };
+  return { error: redactedMessageOf(error), ...advice };
+}
+
+function waitingAfter({ error, fix }: Failure): string {
+  return `waiting for the membership ConfigMap: ${error}${fix === undefined ? '' : `; ${fix}`}`;
 }
 
 /** The replicas that there should be, in ascending order. */

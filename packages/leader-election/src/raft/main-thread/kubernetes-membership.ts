@@ -5,6 +5,7 @@ import { retryWhileForbidden } from '../../lasting-denial.ts';
 import { withinLimit } from '../../within-limit.ts';
 import { MembershipConfigMap, type RecordOutcome, type VotersChange } from '../bootstrap/membership-config-map.ts';
 import { NodeLifecycle, type NodeLifecycleOptions } from '../bootstrap/node-lifecycle.ts';
+import { forbiddenVerb, rbacAdvice } from '../bootstrap/rbac-advice.ts';
 import { readReplicas, type ReplicaSet, type ReplicaWatch, wants, watchReplicas } from './wanted-replicas.ts';
 
 export interface KubernetesMembershipOptions extends Omit<NodeLifecycleOptions, 'configMap' | 'replicas'> {
@@ -24,6 +25,7 @@ export class KubernetesMembership {
   readonly #options: KubernetesMembershipOptions;
   readonly #configMap: MembershipConfigMap;
   #set: ReplicaSet | undefined;
+  #denial: { readonly verb: string; readonly message: string } | undefined;
 
   constructor(options: KubernetesMembershipOptions) {
     const { client, settings } = options;
@@ -39,6 +41,11 @@ export class KubernetesMembership {
   /** The StatefulSet as it was read last. */
   get set(): ReplicaSet | undefined {
     return this.#set;
+  }
+
+  /** The error and its fix, while RBAC keeps this node from recording the voters. */
+  get denial(): string | undefined {
+    return this.#denial?.message;
   }
 
   /** Runs until the signal aborts. @throws a storage failure or a broken invariant of the node. */
@@ -62,6 +69,19 @@ export class KubernetesMembership {
 
   /** @throws `RAFT_NOT_LEADER`, `API_UNREACHABLE`; `RAFT_WRONG_CLUSTER` if the ConfigMap names another cluster, which must stop all writes. */
   async recordVoters(change: VotersChange, signal: AbortSignal): Promise<RecordOutcome> {
+    try {
+      const outcome = await this.#record(change, signal);
+      if (outcome !== 'kept' || this.#denial?.verb === 'get') this.#denial = undefined; // `kept` needs no write
+      return outcome;
+    } catch (error) {
+      const verb = forbiddenVerb(error);
+      if (verb === undefined) throw error;
+      this.#denial = { verb, message: `${(error as Error).message}; ${rbacAdvice(this.#options.settings)}` };
+      throw new Error(this.#denial.message, { cause: error });
+    }
+  }
+
+  async #record(change: VotersChange, signal: AbortSignal): Promise<RecordOutcome> {
     const { clock, confirmVoters } = this.#options;
     return await retryWhileForbidden({ clock, signal }, () =>
       this.#configMap.recordVoters(change, {

@@ -101,9 +101,7 @@ class RaftElection implements OpenElection {
     });
   }
 
-  get replicated(): ReplicatedState {
-    return new ReplicatedMap(() => this.#started);
-  }
+  readonly replicated: ReplicatedState = new ReplicatedMap(() => this.#started);
 
   readonly readyChecks = [{ name: 'raft', check: (): CheckResult => this.#ready() }];
   readonly liveChecks = [
@@ -291,7 +289,8 @@ class RaftElection implements OpenElection {
       isHeld: this.#ports.clock.nowMs() - this.#openedAtMs < (this.#holdMs ?? longestHoldMs),
     });
     this.#wasReady ||= readiness.ok && this.#health().ok && this.#membership?.set !== undefined;
-    return readiness;
+    const denial = this.#view?.role === 'leader' ? this.#membership?.denial : undefined;
+    return denial === undefined ? readiness : { ...readiness, detail: `${readiness.detail}; ${denial}` };
   }
 
   #ended(error: Error | undefined): void {
