@@ -85,6 +85,43 @@ const deliberate = [
   '({ validate: (test: () => boolean) => test() }).validate(() => { return false; });',
 ];
 
+const strictDeclarations = `${declarations}
+import { type Context, kindsIn, strict } from '@k8sop/operator';
+declare const ctx: Context<typeof Site>, options: { owned: boolean }, kinds: (typeof Secret)[];
+declare function harden(...values: unknown[]): void;
+strict();`;
+const unstated = [
+  'export const plain = new Operator(Site).owns(Secret);',
+  'export const deletable = new Operator(Site).owns({ kind: Secret, deletable: true });',
+  "export const manager = new Manager({ name: 'a' }).add(new Operator(Site).owns(Secret));",
+  'export const create = () => new Operator(Site).owns(Secret);',
+  '{ const passed = new Operator(Site).owns(Secret); await passed.run(); }',
+  "await ctx.delete(Secret, 'a');",
+  "await ctx.delete(Secret, 'a', { namespace: 'b' });",
+  'void operator.validate(() => false);',
+];
+const statedOrUnknown = [
+  'void new Operator(Site).owns(Secret).adoptExisting(false);',
+  'void new Operator(Site).adoptExisting(on).owns(Secret);',
+  'void new Operator(Site).watches(Secret);',
+  'void new Operator(Site).owns(...kinds);',
+  "const apps = kindsIn('apps'); void new Operator(Site).owns(apps, { kind: apps, deletable: true });",
+  'class Hardened extends Operator<typeof Site> {} void new Hardened(Site).owns(Secret);',
+  'harden(new Operator(Site).owns(Secret));',
+  'const passed = new Operator(Site).owns(Secret); harden(passed);',
+  "const base = new Operator(Site).owns(Secret), named = base.deployAs('a'); harden(on ? named : undefined);",
+  'const listed = new Operator(Site).owns(Secret), short = new Operator(Site).owns(Secret); harden([listed], { short });',
+  'const byName = { site: new Operator(Site).owns(Secret) }; harden(byName.site);',
+  'function made() { return new Operator(Site).owns(Secret); } harden(made());',
+  "import first, { second as renamed } from './imported.js'; harden(first, renamed);",
+  "await ctx.delete(Secret, 'a', { owned: true });",
+  "await ctx.delete(Secret, 'a', { owned: false });",
+  "await ctx.delete(Secret, 'a', options);",
+  "await ctx.delete(Secret, 'a', { ...options });",
+  "await ctx.client.delete(Secret, { namespace: 'a', name: 'b' });",
+  "new URLSearchParams().delete('a', 'b');",
+];
+
 /** A project whose configuration lists only `main.ts`. `packages` are paths in this repository. */
 function project(packages: Record<string, string>, files: Record<string, string>): string {
   const folder = mkdtempSync(join(tmpdir(), 'k8sop-check-'));
@@ -130,6 +167,49 @@ describe.each(Object.entries(compilers))('with TypeScript %s', (_, typescript) =
     const reported = Array.from(printed.matchAll(/main\.ts:(\d+): warning: /g), ([, line]) => lines[Number(line) - 1]);
     expect(reported).toEqual(admitting);
     expect(code).toBe(0);
+  });
+
+  /** The places and messages that `--strict` reports for a project with all of these files. */
+  async function strictReports(files: Record<string, string>): Promise<readonly string[]> {
+    const all = { ...files, 'tsconfig.json': JSON.stringify({ compilerOptions }) };
+    const { code, printed } = await check('--strict', project({ typescript, '@k8sop': 'packages' }, all));
+    expect(code).toBe(printed === '' ? 0 : 1);
+    return printed.match(/(?<=k8sop-check-\w+\/).*/g) ?? [];
+  }
+
+  it('--strict reports exactly the unstated choices that the syntax shows', async () => {
+    const lines = [...strictDeclarations.split('\n'), ...unstated, ...statedOrUnknown];
+    const imported = `${declarations}
+      export default new Operator(Site).owns(Secret);
+      export const second = new Operator(Site).owns(Secret);`;
+    const reports = await strictReports({ 'main.ts': lines.join('\n'), 'imported.ts': imported });
+    const reported = reports.map((report) => lines[Number(/^main\.ts:(\d+): (?!warning)/.exec(report)?.[1]) - 1]);
+    expect(new Set(reported)).toEqual(new Set(unstated));
+  });
+
+  it('--strict accepts .adoptExisting() outside the chain, and a renamed strict()', async () => {
+    const source = `${declarations}
+      import { strict as beStrict } from '@k8sop/builders';
+      beStrict();
+      const base = new Operator(Site).owns(Secret);
+      export const chosen = base.adoptExisting(false);`;
+    expect(await strictReports({ 'main.ts': source })).toEqual([]);
+  });
+
+  it('--strict lets tests neither break nor satisfy a rule', async () => {
+    const test = `${strictDeclarations}\n${unstated.join('\n')}\nvoid operator.adoptExisting(true);`;
+    const source = `${declarations}\n({ strict() {} }).strict(); void new Operator(Site).owns(Secret);`;
+    const reports = await strictReports({ 'main.ts': source, 'test/setup.ts': test, 'main.spec.ts': test });
+    expect(reports.filter((report) => !report.includes(': warning: '))).toEqual([
+      expect.stringMatching(/^main.ts:7: .*add .adoptExisting/),
+      expect.stringMatching(/^main.ts:6: only strict\(\) rejects/),
+    ]);
+  });
+
+  it('--strict requires strict() beside builders, and not in a project without them', async () => {
+    const builders = "import { Secret } from '@k8sop/builders'; export default new Secret('a');";
+    expect(await strictReports({ 'main.ts': builders })).toEqual([expect.stringContaining('only strict()')]);
+    expect(await strictReports({ 'main.ts': 'class Operator {} export default new Operator();' })).toEqual([]);
   });
 
   it('reads the sources of a referenced project that is not built', async () => {
@@ -184,10 +264,18 @@ it.each([
   expect(await check(join(project({}, { 'main.ts': '' }), file))).toEqual(exit(1, message));
 });
 
-it.each([[['--lint']], [['a', 'b']]])('rejects the arguments %j', async (args) => {
+it.each([[['--lint']], [['a', 'b']], [['--strict', 'a', 'b']]])('rejects the arguments %j', async (args) => {
   expect(await check(...args)).toEqual(exit(2, 'usage:'));
 });
 
 it.each(globSync('apps/*/tsconfig.json', { cwd: root }))('finds nothing in %s', async (config) => {
   expect(await check(join(root, config))).toEqual({ code: 0, printed: '' });
 });
+
+it.each(globSync('apps/*/tsconfig.json', { cwd: root }))(
+  '--strict finds nothing in %s, apart from the strict() that k8sop new adds',
+  async (config) => {
+    const { printed } = await check('--strict', join(root, config));
+    expect(printed.replace(/^.*: only strict\(\) rejects .*\n/, '')).toBe('');
+  },
+);
