@@ -78,6 +78,15 @@ describe('k8sop manifests', () => {
     expect(err).toContain('the pods wait for the Secret webapp-operator-tls');
   });
 
+  it('warns on stderr that the role of an operator without .owns() allows no children, and exits with 0', async () => {
+    const file = join(import.meta.dirname, 'fixtures/skipping-operator.ts');
+    expect(await run('manifests', file, '--image', 'a:1')).toEqual({
+      code: 0,
+      out: expect.not.stringContaining('no children'),
+      err: expect.stringMatching(/^k8sop manifests: warning: the role allows no children.*K8SOP_NO_CHILDREN\n$/),
+    });
+  });
+
   it('writes one file per object', async () => {
     const directory = join(folder, 'out');
     const { code, out } = await run('manifests', exported, '--image', 'a:1', '--out', directory);

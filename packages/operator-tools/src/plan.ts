@@ -7,6 +7,7 @@ export { openDefaultLogger, readEnvironment } from '@k8sop/operator-core';
 export {
   declarationOf,
   finalizersAnnotation,
+  missingChildrenWarnings,
   namespaceSelectorsAnnotation,
   permissionWarnings,
 } from '@k8sop/operator-core/manifests';

@@ -10,6 +10,7 @@ export const failsNoTest: readonly WarningName[] = [
   'K8SOP_IMMUTABLE_FIELD', // a test of the failure itself
   'K8SOP_LOST_STATUS', // a reconcile may compute the field again
   'K8SOP_NOT_STARTED', // a slow machine, or a test of missing permissions
+  'K8SOP_NO_CHILDREN', // an operator may write only its own kind, or a system outside the cluster
   'K8SOP_NO_READY_CONDITION', // the child's controller does not run in a test
   'K8SOP_REPEATED_JOB', // the Job may be idempotent
   'K8SOP_SAMPLED_FAULTS', // any large scenario

@@ -1,7 +1,8 @@
 /** `k8sop manifests`: prints what deploys an operator, or writes it to files or as a Helm chart. */
 import { stat } from 'node:fs/promises';
 import { printManifests } from '@k8sop/builders/command';
-import type { DeployOptions } from '@k8sop/operator';
+import { type DeployOptions, Manager, Operator } from '@k8sop/operator';
+import { missingChildrenWarnings } from '@k8sop/operator/plan';
 import { type Command, readArguments, UsageError } from './command.ts';
 import { withInventory } from './installation/inventory.ts';
 import { isChartVersion } from './helm/chart-metadata.ts';
@@ -75,6 +76,9 @@ its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
         ? { onWarning, ...options }
         : { ...(await chartOptions(operator, options)), onWarning: ofChart },
     );
+    // The declarations of another copy of k8sop, or of an author's wrapper, cannot be read.
+    const isOfThisCopy = operator instanceof Operator || operator instanceof Manager;
+    for (const warning of isOfThisCopy ? missingChildrenWarnings(operator) : []) onWarning(warning);
     if (helm === undefined) {
       const print = { directory: out, format: 'yaml', isWhole: true } as const;
       await printManifests('k8sop manifests', withInventory(withChecksum(bundle)), print, output);

@@ -5,6 +5,7 @@ import type { DeployOptions } from '@k8sop/operator';
 import {
   environmentOf,
   type Finder,
+  missingChildrenWarnings,
   type OperatorNeeds,
   operatorNeeds,
   permissionWarnings,
@@ -78,7 +79,7 @@ export async function loadManifests(
   }
   return {
     kinds: inShell.kinds,
-    warnings: permissionWarnings(operator),
+    warnings: [...permissionWarnings(operator), ...missingChildrenWarnings(operator)],
     manifestsFor: (image) => inPod(() => operator.manifests({ ...options, ...(image === undefined ? {} : { image }) })),
   };
 }
