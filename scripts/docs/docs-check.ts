@@ -3,7 +3,7 @@
  *
  * - a block after `<!-- file: PATH -->` equals that file, byte for byte;
  * - a `ts` block type-checks as a module of the package it stands in (the root's blocks: apps/webapp-operator), and passes
- *   `k8sop-manifests check`;
+ *   `k8sop-manifests check --strict`. The blocks are one program, so an excerpt needs no `strict()` of its own;
  * - a `ts run` block also runs, and each `// => value` equals what its statement gave;
  * - a `ts nocheck REASON` block states why it is not checked;
  * - relative links and their anchors resolve.
@@ -21,8 +21,11 @@ import { anchors, type CodeBlock, codeBlocks, links } from './markdown.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const homeOfRootBlocks = 'apps/webapp-operator';
-/** Pages of the manual whose readers install a separate package. */
-const homeOfPage = new Map([['docs/how-to/embed-raft.md', 'packages/raft-core']]);
+/** Pages whose readers install a separate package. */
+const homeOfPage = new Map([
+  ['README.md', 'apps/ha-webapp-operator'],
+  ['docs/how-to/embed-raft.md', 'packages/raft-core'],
+]);
 const runLimitMs = 60_000;
 const problems: string[] = [];
 
@@ -116,7 +119,7 @@ function typecheck(): void {
     }),
   );
   collectProblems('tsc', ['-p', config, '--pretty', 'false']);
-  collectProblems(process.execPath, ['packages/builders/src/bin/k8sop-manifests.ts', 'check', config]);
+  collectProblems(process.execPath, ['packages/builders/src/bin/k8sop-manifests.ts', 'check', '--strict', config]);
 }
 
 /** Each line that the command prints is a problem. */
