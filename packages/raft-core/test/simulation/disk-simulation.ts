@@ -237,7 +237,7 @@ class DiskSimulation {
     );
   }
 
-  /** By the README: the first start was interrupted, or the voters have lost a majority of their disks; during a change, the old or the new ones. */
+  /** The first start was interrupted, or the voters have lost a majority of their disks; during a change, the old or the new ones. */
   get #mayNeedRestore(): boolean {
     const settled = this.#settled;
     if (settled === undefined) return true;

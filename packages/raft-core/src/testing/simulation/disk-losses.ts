@@ -1,5 +1,5 @@
 /**
- * Decides which disks may be lost without losing the cluster, by the rule of the README: a majority of the voters keeps its disks, and
+ * Decides which disks may be lost without losing the cluster. The rule is that a majority of the voters keeps its disks, and
  * during a change a majority of both the old and the new voters.
  *
  * Within that bound any loss is allowed: in a joint phase, of several disks together, or before earlier losses are repaired.
