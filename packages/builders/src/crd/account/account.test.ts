@@ -124,3 +124,16 @@ it.each<[string, TSchema]>([
 ])('does not warn of %s', (_, field) => {
   expect(warningsOf(field)).toEqual([]);
 });
+
+// The timeout ends the hours that a comparison of each value with each member would take.
+it.each<[string, (words: string[]) => TSchema]>([
+  ['unions of literals', (words) => Type.Union(words.map((word) => Type.Literal(word)))],
+  [
+    'unions of deprecated literals',
+    (words) => Type.Union(words.map((word) => Type.Literal(word, { deprecated: true }))),
+  ],
+  ['enums', (words) => Type.Enum(words)],
+])('accepts a union of %s with 2,000 values', (_, groupOf) => {
+  const groups = ['a', 'b'].map((prefix) => groupOf(Array.from({ length: 1_000 }, (_word, n) => `${prefix}${n}`)));
+  expect(warningsOf(Type.Union(groups))).toEqual([]);
+});
