@@ -12,6 +12,8 @@ it.each([
   [true, 'null', pod, 'spec.hostUsers', null, undefined],
   [true, 'a quantity', pod, 'spec.overhead.cpu', '0.5', '500m'],
   [true, 'a fixed default', policy, 'spec.ingress.0.ports', [{ port: 53 }], [{ port: 53, protocol: 'TCP' }]],
+  [true, 'empty annotations of a custom resource', custom, 'metadata.annotations', {}, undefined],
+  [false, 'an empty map in a custom resource', custom, 'spec.nodeSelector', {}, undefined],
   [false, 'a false that the API server keeps', pod, 'spec.hostUsers', false, undefined],
   [
     false,
