@@ -52,6 +52,15 @@ describe('the comparison of runs', () => {
     expect(Array.from({ length: 20 }, () => differences(run, run)).flat()).toEqual([]);
   });
 
+  it('pairs the children of equal objects by the generated names of those objects', () => {
+    const run: Run = () => {
+      const names = Array.from({ length: 4 }, () => `ci-${randomBytes(6).toString('base64url')}`);
+      const children = names.toSorted().map((name) => ({ ...thing(name, { spec: { worker: name } }), kind: 'Part' }));
+      return { objects: [...names.map((name) => thing(name)), ...children] };
+    };
+    expect(Array.from({ length: 20 }, () => differences(run, run)).flat()).toEqual([]);
+  });
+
   it('reports a password that differs between a Secret and outside state, also inside a URL', () => {
     const run = (stored: string, outside = stored) => ({
       objects: [secret('auth', stored)],
