@@ -246,6 +246,12 @@ export const recoveryCases: readonly RecoveryCase[] = [
   },
   {
     file: patterns,
+    marker: 'generateName',
+    operator: 'pools',
+    scenario: edits('Pool', { image: 'worker', size: 3 }, { image: 'worker', size: 1 }),
+  },
+  {
+    file: patterns,
     marker: 'migratedTo',
     operator: 'shops',
     options: workloads,

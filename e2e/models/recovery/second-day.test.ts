@@ -162,6 +162,34 @@ const recipes: readonly Recipe[] = [
   },
   {
     page: patterns,
+    marker: 'generateName',
+    kind: 'Pool',
+    async firstDay(run) {
+      await run.put({ image: 'worker:1', size: 3 });
+      await soon(run.pods).toEqual(Array(3).fill('worker:1 up'));
+    },
+    behaviours: {
+      async 'creates each pod once, and deletes the surplus'(run) {
+        await run.put({ size: 5 });
+        expect(run.t.writes()).toHaveLength(5);
+        await run.put({ size: 1 });
+        await soon(run.pods).toEqual(['worker:1 up']);
+      },
+      async 'replaces an evicted pod and a deleted one, with the current image'(run) {
+        await run.put({ image: 'worker:2' });
+        const [evicted = '', deleted] = (await run.t.list(Pod)).map(({ metadata }) => metadata.name);
+        await run.evict(evicted);
+        await run.delete(Pod, deleted);
+        await soon(async () => (await run.pods()).toSorted()).toEqual(['worker:1 up', 'worker:2 up', 'worker:2 up']);
+      },
+      async 'starts new pods for a recreated object'(run) {
+        await run.recreate({ image: 'worker:2', size: 2 });
+        await soon(run.pods).toEqual(['worker:2 up', 'worker:2 up']);
+      },
+    },
+  },
+  {
+    page: patterns,
     marker: 'migratedTo',
     kind: 'Shop',
     async firstDay(run) {

@@ -90,7 +90,7 @@ export async function deleteChild(
   const { spec } = ports;
   const informer = isOwnedKind(spec, kind) ? ports.informers.locate(kind, key) : undefined;
   const cached = informer?.get(key);
-  // `ctx.client` may have just created the object with this UID.
+  // `ctx.client.apply` may have just created the object with this UID.
   const mayLag = options.uid !== undefined && options.uid !== cached?.metadata.uid;
   if (!mayLag && informer?.state.phase === 'absent' && informer.size === 0 && isOptionalKind(spec, kind)) return;
   const isCurrent = !mayLag && informer?.state.phase === 'synced';

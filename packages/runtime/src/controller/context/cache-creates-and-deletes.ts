@@ -1,0 +1,39 @@
+/**
+ * Lets reads include what `ctx.client` has created or deleted. The caches get only states that their watches will deliver, and those
+ * events still trigger reconciles, like anyone else's.
+ */
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import type { KubeClient, MutationOptions } from '../../client/kube-client.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import { WriteCaches } from '../../write/write-caches.ts';
+
+/** `client` must bind its methods, as the result of `observeWrites` does. */
+export function cacheCreatesAndDeletes(client: KubeClient, informers: InformerRegistry): KubeClient {
+  const caches = new WriteCaches(informers);
+  const show = <T extends KubeObject>(kind: ResourceKind<T>, object: T | undefined): void => {
+    if (object?.metadata?.uid === undefined) return; // a review stores nothing
+    caches.show(kind, structuredClone(object)); // the handler may edit its result, and a cache keeps or freezes what it gets
+  };
+  const caching: Pick<KubeClient, 'create' | 'delete'> = {
+    async create(kind, object, options) {
+      const result = await client.create(kind, object, options);
+      if (changesObject(options)) show(kind, result.object);
+      return result;
+    },
+    async delete(kind, key, options) {
+      const result = await client.delete(kind, key, options);
+      if (!changesObject(options)) return result;
+      if (result.outcome === 'terminating') show(kind, result.object);
+      else caches.hide(kind, key, result.uid ?? options.uid);
+      return result;
+    },
+  };
+  return new Proxy(client, {
+    get: (target, name): unknown => Reflect.get(Object.hasOwn(caching, name) ? caching : target, name),
+  });
+}
+
+function changesObject({ dryRun, subresource }: MutationOptions): boolean {
+  return dryRun !== true && subresource === undefined;
+}
