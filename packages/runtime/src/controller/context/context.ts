@@ -108,6 +108,9 @@ export interface ApplyOptions {
    * rejection names no immutable field, and the child is a CRD, a claim, a volume, or a built-in object with fields of other managers. A
    * new workload gets the manifest's `replicas`, or else its earlier size. It may start with 1 after a restart of the operator, or if it is
    * a `metadataOnly` Deployment. If the operator may not remove a conflicting default, this option replaces the child.
+   *
+   * The apply fails instead if the child lacks only zero values, such as `false`, in fields that the operator has applied before, and this
+   * process has not seen the manifest change. A webhook may have dropped them.
    * @default 'fail'
    */
   readonly onImmutable?: OnImmutable;
@@ -249,7 +252,7 @@ export interface Context<K = AnyKind> {
   readonly leadership: Leadership;
   /** A small key-value store that Raft replicates among the replicas. @throws `REPLICATION_UNAVAILABLE` in each call when the manager runs without replication. */
   readonly replicated: ReplicatedState;
-  /** The raw client; its writes are not fenced, and trigger reconciles like anyone else's. */
+  /** The raw client; its writes are not fenced, and trigger reconciles like anyone else's. Cached reads include only its `create` and `delete` immediately. */
   readonly client: KubeClient;
 
   /** The current time. Unlike `new Date()`, it moves with `t.advance()` in tests. */
