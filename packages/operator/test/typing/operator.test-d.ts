@@ -4,10 +4,13 @@ import {
   Action,
   type Context,
   customResource,
+  desiredStateChanged,
   EmbeddedResource,
+  type KubeObject,
   LabelSelector,
   Operator,
   PodTemplate,
+  Predicate,
 } from '@k8sop/operator';
 import { Type } from 'typebox';
 
@@ -107,4 +110,15 @@ export function fittingTypes(): void {
     await ctx.apply(new Deployment(ctx.name).container(new Container('app').image('a')).set('spec.template', template));
     await ctx.apply(extra);
   });
+}
+
+export function predicateTypes(): void {
+  const operator = new Operator(Deployment);
+  // A built-in predicate keeps the type of the watched kind.
+  operator.watches(Deployment, ({ object }) => [{ name: `${object.spec?.replicas}` }], { where: desiredStateChanged });
+
+  // A kind without a type gets that of its predicate.
+  const Route = { apiVersion: 'example.org/v1', kind: 'Route', plural: 'routes', namespaced: true };
+  const attached = new Predicate<KubeObject & { spec: { parent: string } }>(({ object }) => object.spec.parent !== '');
+  operator.watches(Route, ({ object }) => [{ name: object.spec.parent }], { where: attached });
 }
