@@ -6,7 +6,7 @@ import { kindOf } from '@k8sop/builders/kinds';
 import type { AnyKind, KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { ApiClient, type Thing } from '../../packages/apiserver/test/harness/api-client.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { type Line, RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
 import { type SharedControlPlane, sharedControlPlane } from '../harness/shared-control-plane.ts';
 import { loadExample } from '../models/recovery/load-example.ts';
@@ -45,12 +45,14 @@ const schemas = {
   },
 };
 
-function crdOf({ kind, plural, namespaced }: AnyKind): KubeObject {
+type Manifest = KubeObject & { readonly spec?: object };
+
+function crdOf({ kind, plural, namespaced }: AnyKind): Manifest {
   const schema = { openAPIV3Schema: objectOf(schemas[kind as keyof typeof schemas]) };
   const versions = [{ name: 'v1', served: true, storage: true, subresources: { status: {} }, schema }];
   const spec = { group, scope: namespaced ? 'Namespaced' : 'Cluster', names: { kind, plural }, versions };
   const metadata = { name: `${plural}.${group}`, annotations: { 'api-approved.kubernetes.io': 'unapproved, a test' } };
-  return { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata, ...{ spec } };
+  return { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata, spec };
 }
 
 const resources = new AsyncDisposableStack();
@@ -64,13 +66,13 @@ function collectionOf({ apiVersion, kind }: Pick<AnyKind, 'apiVersion' | 'kind'>
   return `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}${namespaced ? `/namespaces/${inNamespace}` : ''}/${plural}`;
 }
 
-function apply(object: KubeObject): Promise<Thing> {
+function apply(object: Manifest): Promise<Thing> {
   const { name, namespace: own } = object.metadata;
   return api.patch(`${collectionOf(object, own)}/${name}?fieldManager=user`, object, 'apply');
 }
 
 const put = (kind: string, name: string, spec: object) =>
-  apply({ apiVersion: `${group}/v1`, kind, metadata: { name }, ...{ spec } });
+  apply({ apiVersion: `${group}/v1`, kind, metadata: { name }, spec });
 
 /** Applies the manifests without their workload, and runs the operator here with their service account. */
 async function install(operator: Operator<AnyKind, never>, folder: string): Promise<RunningOperator> {
@@ -116,6 +118,9 @@ async function parents(): Promise<string[][]> {
   return lists.map((list) => list.map((one) => `${one.parentRef.name} by ${one.controllerName}`).toSorted());
 }
 
+/** Any error, or a warning about a route. */
+const isComplaint = ({ level, key }: Line): boolean => level === 'error' || (level === 'warn' && key !== undefined);
+
 const inEachRoute = (...entries: string[]) => routeNames.map(() => entries);
 
 it('keeps the entries of both installations in 20 of 20 routes, through later changes', {
@@ -133,5 +138,5 @@ it('keeps the entries of both installations in 20 of 20 routes, through later ch
   await expect.poll(parents, patience).toEqual(inEachRoute('mesh by example.com/mesh'));
 
   const lines = installations.flatMap(({ log }) => log.lines);
-  expect(lines.filter(({ level, key }) => level === 'error' || (level === 'warn' && key !== undefined))).toEqual([]);
+  expect(lines.filter(isComplaint)).toEqual([]);
 });

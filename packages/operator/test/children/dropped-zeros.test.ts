@@ -32,6 +32,10 @@ async function set(t: OperatorTest, diskSpec: object): Promise<void> {
   await t.idle();
 }
 
+function successorOf(t: OperatorTest, uid: string | undefined) {
+  return t.until(Disk, 'data', ({ metadata }) => metadata.uid !== uid);
+}
+
 it.each(['fail', 'replace'] as const)(
   "keeps the child after a restart with onImmutable '%s', and fails until the field is omitted",
   async (onImmutable) => {
@@ -57,7 +61,7 @@ it('recreates the child that a user deletes after such a failure', async () => {
   await t.restart();
   await t.idle();
   await t.delete(Disk, 'data');
-  await t.until(Disk, 'data', ({ metadata }) => metadata.uid !== uid);
+  expect((await successorOf(t, uid)).spec).toEqual({ size: 1 });
 });
 
 it('replaces the child after a restart if another value changes too', async () => {
@@ -65,12 +69,12 @@ it('replaces the child after a restart if another value changes too', async () =
   await using t = started.t;
   await t.restart();
   await set(t, { size: 2, shared: false });
-  await t.until(Disk, 'data', (disk) => disk.metadata.uid !== uid && disk.spec.size === 2);
+  expect((await successorOf(t, uid)).spec).toEqual({ size: 2 });
 });
 
 it('replaces the child if this process has seen null change to false', async () => {
   const { uid, ...started } = await start('replace', { size: 1, shared: null });
   await using t = started.t;
   await set(t, { size: 1, shared: false });
-  await t.until(Disk, 'data', ({ metadata }) => metadata.uid !== uid);
+  expect((await successorOf(t, uid)).spec).toEqual({ size: 1 });
 });
