@@ -1,8 +1,9 @@
-/** This app's operator, which logs how each reconcile ends. */
+/** The harness's operator, which logs how each reconcile ends. */
 import { Deployment, Service } from '@k8sop/builders';
 import { Operator, RaftConfig } from '@k8sop/operator';
 import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
-import { reconcile, WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
+import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
+import { reconcile } from '../e2e/harness/webapp-operator.ts';
 
 await new Operator(WebApp)
   .reconcile(async (ctx) => {

@@ -1,8 +1,9 @@
-/** This app's operator with timeouts from the environment, in ms: `ELECTION_TIMEOUT_MS` and a fifth of it as the heartbeat. */
+/** The harness's operator with timeouts from the environment, in ms: `ELECTION_TIMEOUT_MS` and a fifth of it as the heartbeat. */
 import { Deployment, Service } from '@k8sop/builders';
 import { Operator, RaftConfig } from '@k8sop/operator';
 import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
-import { reconcile, WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
+import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
+import { reconcile } from '../e2e/harness/webapp-operator.ts';
 
 const electionTimeoutMs = Number(process.env['ELECTION_TIMEOUT_MS']);
 

@@ -22,7 +22,7 @@ import { SmallDisk } from './small-disk.ts';
 export interface StageOptions {
   /** Ordinals that may ever run. @default 3 */
   readonly replicas?: number;
-  /** The operator's program, absolute. @default this app's */
+  /** The operator's program, absolute. @default webapp-replica.ts */
   readonly program?: string;
   /** Options of Node for each replica. @default none */
   readonly nodeOptions?: readonly string[];

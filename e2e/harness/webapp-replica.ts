@@ -1,6 +1,4 @@
-/** A replica of the sample without its managed certificates, so that each experiment chooses plaintext or its own certificates. */
-import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
-import { operator } from '@k8sop/app-ha-webapp-operator/src/operator.ts';
-import { RaftConfig } from '@k8sop/operator';
+/** The program of a replica, unless an experiment brings its own. */
+import { operator } from './webapp-operator.ts';
 
-await operator.withLeaderElection(new RaftConfig(operatorName).serviceName(peerServiceName)).run();
+await operator.run();

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
-import { operator } from '@k8sop/app-ha-webapp-operator/src/operator.ts';
 import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
 import { Container, Deployment, Service } from '@k8sop/builders';
 import { expect, it } from 'vitest';
@@ -17,6 +16,7 @@ import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 import { Replica } from '../harness/replica.ts';
 import { webappsPath } from '../harness/steady-load.ts';
+import { operator } from '../harness/webapp-operator.ts';
 
 const stack = await operator.manifests({ certificates: 'secret' });
 const program = fileURLToPath(new URL('../harness/webapp-replica.ts', import.meta.url));
