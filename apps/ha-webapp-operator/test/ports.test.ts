@@ -34,7 +34,7 @@ async function startWithTable() {
     .onDelete(releasePort)
     .owns(Deployment, Service)
     .adoptExisting(false)
-    .withLeaderElection(new RaftConfig('test'));
+    .withLeaderElection(new RaftConfig('test').serviceName('test-peers').certificates('managed'));
   return Object.assign(await testOperator(exposing, options), { table: () => owners });
 }
 
