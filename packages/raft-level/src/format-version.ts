@@ -20,9 +20,12 @@ const mark = 'k8sop-raft ';
 export const scratchFolder = 'scratch';
 const ownNames = new Set([fileName, 'log', 'meta', 'snapshots', scratchFolder]);
 
-/** False for the entries that an otherwise empty directory may have: `lost+found`, and folders quarantined earlier. */
+/** The folder of a staged storage, with its uuid and its phase. See `staged-storages.ts`. */
+export const stagedName: RegExp = /^next-([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})\.(partial|sealed|adopted)$/;
+
+/** False for the entries that an otherwise empty directory may have: `lost+found`, quarantined folders and staged storages. */
 export function isForeign(name: string): boolean {
-  return name !== 'lost+found' && !name.startsWith('corrupt-');
+  return name !== 'lost+found' && !name.startsWith('corrupt-') && !stagedName.test(name);
 }
 
 /**

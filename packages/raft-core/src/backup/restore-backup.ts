@@ -3,15 +3,15 @@
  * message with an old member or with a second restore.
  */
 import { configurationOf, encodeConfiguration, isUuid, type Member } from '../configuration.ts';
-import { entriesProblem } from '../core/validate-message.ts';
 import type { Entry } from '../entry.ts';
 import { RaftError } from '../errors.ts';
 import { emptyHardState } from '../hard-state.ts';
 import { isNodeId, type LogIndex, type NodeId, type Term } from '../ids.ts';
 import type { LogStore, WaitOptions } from '../ports/log-store.ts';
 import type { SnapshotRef } from '../snapshot.ts';
-import { type BackupHeader, decodeEntries, decodeHeader } from './backup-format.ts';
-import { corruptBackup, FrameReader } from './backup-frames.ts';
+import { backupEntries } from './backup-entries.ts';
+import { type BackupHeader, decodeHeader } from './backup-format.ts';
+import { FrameReader } from './backup-frames.ts';
 import { restoredClusterId, unfinishedClusterId } from './restore-marks.ts';
 
 export interface RestoreOptions {
@@ -85,17 +85,10 @@ async function restoreEntries(
   header: BackupHeader,
   wait: WaitOptions,
 ): Promise<void> {
-  let previous: Pick<Entry, 'index' | 'term'> = header.snapshot ?? { index: 0, term: 0 };
-  while (previous.index < header.lastIndex) {
-    const entries = decodeEntries(await frames.next(), previous.index + 1);
-    const problem = entriesProblem(entries, {
-      prevIndex: previous.index,
-      prevTerm: previous.term,
-      maxTerm: header.term,
-    });
-    if (problem !== undefined) throw corruptBackup(problem);
-    await store.append({ truncateFrom: 0, entries, commit: previous.index }, wait);
-    previous = entries.at(-1) ?? previous;
+  let commit = header.snapshot?.index ?? 0;
+  for await (const entries of backupEntries(frames, header)) {
+    await store.append({ truncateFrom: 0, entries, commit }, wait);
+    commit += entries.length;
   }
 }
 

@@ -42,13 +42,27 @@ export async function backupDataDirectory(options: BackupDirectoryOptions): Prom
   if (file.startsWith(directory + sep)) {
     throw new RaftError('RAFT_INVALID_INPUT', `${file} is inside the data directory; write the backup elsewhere`);
   }
+  const write = (backup: AsyncIterable<Uint8Array>): Promise<void> => writeBackupFile(file, backup);
+  return await readDataDirectory({ ...options, directory, spareFolder: dirname(file), write });
+}
+
+export interface ReadDirectoryOptions extends Omit<BackupDirectoryOptions, 'file'> {
+  /** Holds the temporary copy of the log if the system's temporary directory cannot. */
+  readonly spareFolder: string;
+  /** Consumes the backup, which is readable until the promise settles. */
+  readonly write: (backup: AsyncIterable<Uint8Array>) => Promise<void>;
+}
+
+/** As `backupDataDirectory`, with any destination. `directory` is absolute. */
+export async function readDataDirectory(options: ReadDirectoryOptions): Promise<BackupReport> {
+  const { directory } = options;
   try {
     assertReadable(directory, await readFile(join(directory, 'FORMAT'), 'utf8'));
-    const copy = await createScratch(directory, file);
+    const copy = await createScratch(options);
     try {
       await using _lock = await lockDirectory(directory, join(copy, 'lock'));
       await copyState(directory, copy);
-      return await backupCopy(copy, { ...options, directory, file });
+      return await backupCopy(copy, options);
     } finally {
       await rm(copy, { recursive: true, force: true });
     }
@@ -57,8 +71,8 @@ export async function backupDataDirectory(options: BackupDirectoryOptions): Prom
   }
 }
 
-/** The temporary directory may be on the same full or read-only disk as the data. The copy then goes beside the backup. */
-async function createScratch(directory: string, file: string): Promise<string> {
+/** The temporary directory may be on the same full or read-only disk as the data. */
+async function createScratch({ directory, spareFolder }: ReadDirectoryOptions): Promise<string> {
   const prefix = 'k8sop-backup-';
   try {
     const neededBytes = 2 * (await sizeOfFolder(join(directory, 'log'))) + lastReserveBytes; // LevelDB may rewrite its files
@@ -66,7 +80,7 @@ async function createScratch(directory: string, file: string): Promise<string> {
   } catch {
     // If the log is unreadable, copying it reports that.
   }
-  return await mkdtemp(join(dirname(file), prefix));
+  return await mkdtemp(join(spareFolder, prefix));
 }
 
 async function sizeOfFolder(folder: string): Promise<number> {
@@ -93,8 +107,8 @@ async function copyFolder({ from, to, except }: Record<'from' | 'to' | 'except',
   }
 }
 
-async function backupCopy(copy: string, options: BackupDirectoryOptions): Promise<BackupReport> {
-  const { directory, file } = options;
+async function backupCopy(copy: string, options: ReadDirectoryOptions): Promise<BackupReport> {
+  const { directory, write } = options;
   const marker = await readCorruptionMarker(directory);
   const warnings = marker === undefined ? [] : [markerWarning(directory, marker)];
   const snapshots = new SnapshotFiles(join(directory, 'snapshots'), new DiskSpace(directory));
@@ -103,7 +117,7 @@ async function backupCopy(copy: string, options: BackupDirectoryOptions): Promis
     database = await LogDatabase.open(copy);
     const parts = { directory: copy, database, snapshots, newUuid: () => 'none' };
     const state = await recoverState(parts);
-    await writeBackupFile(file, createBackup(sourceOf(parts, state), options));
+    await write(createBackup(sourceOf(parts, state), options));
     const { lastTerm, lastIndex } = state.log;
     return { clusterId: state.found.meta.identity.clusterId, lastTerm, lastIndex, warnings };
   } catch (error) {
