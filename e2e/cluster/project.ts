@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { run } from './shell.ts';
 
 /** The release whose installations this version must update, and roll back to. */
-const previousRelease = '5222af23';
+const previousRelease = 'ebdbf4c1';
 const root = resolve(import.meta.dirname, '../..');
 const operators = join(import.meta.dirname, 'operators');
 /** Samples that the current project also has, under their names. */

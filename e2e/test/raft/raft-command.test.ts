@@ -1,5 +1,7 @@
-/** `k8sop-raft status` and `recover`, built, against real replicas. */
+/** `k8sop-raft`, built, against real replicas. */
+import { execFile } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
+import { promisify } from 'node:util';
 import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { RaftCommand } from '../../../packages/operator/test/leader-election/raft-command.ts';
@@ -23,6 +25,8 @@ describe('k8sop-raft with bad input', () => {
     [['status', '--wait', '5s'], /--wait belongs to recover/],
     [['recover', 'a', '--withdraw', '--accept-data-loss'], /contradict each other/],
     [['recover', 'a', '--wait', 'soon'], /--wait/],
+    [['restore', 'state.backup'], /restore < FILE/],
+    [['recover', '--keep-state', '--withdraw'], /--withdraw belongs to recover; not to recover --keep-state/],
     [['status', '--jsn'], /--jsn/],
   ])('%j exits with 2 and prints the usage', async (args, why) => {
     const { code, err } = await command.run(args);
@@ -132,12 +136,16 @@ describe('k8sop-raft on a cluster on disk', () => {
     stage.start(0, 1);
     for (const ordinal of [0, 1]) {
       const line = await stage.replica(ordinal).logged(({ msg }) => msg.includes('the majority is lost'));
-      expect(line['command']).toBe(`npx --no-install k8sop-raft recover ${operatorName} --namespace default`);
+      expect(line['command']).toBe(
+        `npx --no-install k8sop-raft recover ${operatorName} --namespace default --keep-state`,
+      );
     }
     const waiting = await command.run(['status', await stage.replica(0).probeUrl()]);
     expect(waiting).toMatchObject({
       code: 1,
-      out: expect.stringContaining(`or run npx --no-install k8sop-raft recover ${operatorName}`),
+      out: expect.stringContaining(
+        `keep the state of replica 2, run npx --no-install k8sop-raft recover ${operatorName}`,
+      ),
     });
     const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
     const asked = await command.run(recover);
@@ -155,6 +163,41 @@ describe('k8sop-raft on a cluster on disk', () => {
     expect(stage.server.oracle.overlaps).toEqual([]);
   }, 120_000);
 
+  // Invariants `whole-map` and `growing-tokens`, with the consensus thread and the command as processes use them.
+  it('keeps the state of a survivor, and restores a backup that was taken under writes', async () => {
+    const stage = await openBusyStage({ env: { REPLICATE: 'true' } });
+    const inShell = (ordinal: number, line: string) =>
+      promisify(execFile)('sh', ['-c', `"$@" ${line}`, 'sh', ...command.line], {
+        cwd: stage.directory,
+        env: { PATH: process.env['PATH'], K8SOP_RAFT_DATA_DIR: stage.dataDirectory(ordinal) },
+      });
+    const metricsOf = async (ordinal: number) =>
+      (await fetch(`${await stage.replica(ordinal).probeUrl()}/metrics`)).text();
+    stage.start(0, 1, 2);
+    await stage.awaitVoters(3);
+    await expect.poll(() => metricsOf(2), patience).toMatch(/^k8sop_raft_replicated_keys(\{.*\})? 1$/m);
+    await vi.waitFor(async () => inShell((await stage.awaitLeader()).ordinal, 'backup > state.backup'), patience);
+    expect((await inShell(0, 'inspect state.backup')).stdout).toContain('1 key with');
+
+    await stage.kill(0, 1);
+    await Promise.all([stage.wipe(0), stage.wipe(1)]);
+    stage.start(0, 1);
+    const recovered = await inShell(2, 'recover --keep-state --accept-data-loss');
+    expect(recovered.stdout).toMatch(/Writes that only other disks had are lost[^]*generation 2 has the state/);
+    await stage.awaitVoters(3, 2);
+    await writeOfGeneration(stage, 2);
+
+    await stage.kill(0, 1);
+    await Promise.all([stage.wipe(0), stage.wipe(1)]);
+    stage.start(0, 1);
+    await stage.replica(0).logged(({ msg }) => msg.includes('the majority is lost'));
+    const restored = await inShell(0, 'restore --accept-data-loss < state.backup');
+    expect(restored.stdout).toMatch(/which recover --keep-state keeps: 2[^]*generation 3 has the state/);
+    await stage.awaitVoters(3, 3);
+    await writeOfGeneration(stage, 3);
+    expect(stage.server.oracle.overlaps).toEqual([]);
+  }, 180_000);
+
   it('abandons nothing while a majority is live, and --withdraw cancels the request', async () => {
     const stage = await openBusyStage();
     stage.start(0, 1, 2);
@@ -162,8 +205,10 @@ describe('k8sop-raft on a cluster on disk', () => {
     const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
     const refused = await command.run([...recover, '--accept-data-loss', '--wait', '1s']);
     expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('no node has found the majority lost') });
-    expect(await stage.record()).toMatchObject({ generation: 1, abandon: 1 });
+    const { abandonUntil = '', ...marked } = await stage.record();
+    expect(marked).toMatchObject({ generation: 1, abandon: 1 });
+    expect(refused.err).toContain(`The confirmation expires in an hour, at ${abandonUntil}`);
     expect(await command.run([...recover, '--withdraw'])).toMatchObject({ code: 0 });
-    expect((await stage.record()).abandon).toBeUndefined();
+    expect(Object.keys(await stage.record()).filter((key) => key.startsWith('abandon'))).toEqual([]);
   }, 120_000);
 });

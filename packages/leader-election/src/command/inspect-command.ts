@@ -1,17 +1,38 @@
-/** `k8sop-raft inspect DIR`: prints what a data directory holds. Read-only, also for a corrupt one. */
+/** `k8sop-raft inspect`: prints what a data directory or a backup holds. Read-only, also for a corrupt one. */
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { inspect } from 'node:util';
 import { type DataDirectoryReport, inspectDataDirectory } from '@k8sop/raft-level';
+import { sizeText } from '../raft/protocol/map-size.ts';
+import { verifyBackup } from '../raft/restore/verify-backup.ts';
 import type { RaftCommandOutput } from './command-output.ts';
 
-/** @returns 0 for a healthy directory, 1 for a corrupt one. @throws for a directory that does not exist. */
+/** @returns 0 for a healthy directory or backup, 1 for a corrupt directory. @throws for a missing path, or a corrupt backup. */
 export async function inspectCommand(
-  directory: string,
+  path: string,
   { json }: { readonly json: boolean },
   output: RaftCommandOutput,
 ): Promise<number> {
-  const report = await inspectDataDirectory(directory);
+  const found = await stat(path).catch(() => undefined); // `inspectDataDirectory` reports the error
+  if (found?.isDirectory() === false) {
+    output.out(await describeBackup(path, json));
+    return 0;
+  }
+  const report = await inspectDataDirectory(path);
   output.out(json ? `${JSON.stringify({ ...report, entries: report.entries.map(plainEntry) })}\n` : textOf(report));
   return isHealthy(report) ? 0 : 1;
+}
+
+async function describeBackup(file: string, json: boolean): Promise<string> {
+  const summary = await verifyBackup(createReadStream(file), { signal: new AbortController().signal });
+  if (json) return `${JSON.stringify({ file, ...summary })}\n`;
+  const lines = [
+    `backup      ${file}, complete`,
+    `generation  ${summary.generation}`,
+    `log         up to index ${summary.lastIndex}, in term ${summary.term}`,
+    `map         ${sizeText(summary)}`,
+  ];
+  return `${lines.join('\n')}\n`;
 }
 
 export function isHealthy({ format, slots, watermark, damaged, gaps, problems }: DataDirectoryReport): boolean {

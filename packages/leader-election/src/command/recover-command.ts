@@ -1,5 +1,5 @@
 /**
- * `k8sop-raft recover`: a person confirms that a generation may be abandoned. The command only marks the membership ConfigMap. A
+ * `k8sop-raft recover` without `--keep-state`: a person confirms that a generation may be abandoned. The command only marks the membership ConfigMap. A
  * node bootstraps the next generation once it has proven, from inside the network, that the majority is permanently lost. If the
  * ConfigMap is missing, the confirmation lets an empty node bootstrap without waiting for the silent replicas.
  */
@@ -35,6 +35,8 @@ export interface RecoverOptions {
 }
 
 const pollMs = 500;
+/** A confirmation that stayed would let a later loss of the majority discard the state unasked. */
+const confirmationMs = 60 * 60_000;
 
 /** @returns 0 once the next generation is bootstrapped, or the confirmation withdrawn; 1 otherwise. */
 export async function recoverCommand(options: RecoverOptions, output: RaftCommandOutput): Promise<number> {
@@ -61,12 +63,13 @@ export async function recoverCommand(options: RecoverOptions, output: RaftComman
     output.err('k8sop-raft: nothing was changed; run it again with --accept-data-loss to confirm\n');
     return 1;
   }
-  await mark(configMap, record, signal);
+  const until = new Date(systemClock.wallMs() + confirmationMs).toISOString();
+  await mark(configMap, { generation: record.generation, until }, signal);
   const next = await awaitRecord(configMap, (now) => now.generation > record.generation, options.waitMs, signal);
   if (next === undefined) {
     output.err(
-      `k8sop-raft: confirmed, but no node has found the majority lost within ${options.waitMs} ms. The confirmation stays until ` +
-        `--withdraw. 'k8sop-raft status' on each pod prints what it waits for; an unreachable pod does not count as lost\n`,
+      `k8sop-raft: confirmed, but no node has found the majority lost within ${options.waitMs} ms. The confirmation expires in an hour, ` +
+        `at ${until}, or with --withdraw. 'k8sop-raft status' on each pod prints what it waits for; an unreachable pod does not count as lost\n`,
     );
     return 1;
   }
@@ -113,15 +116,15 @@ function missing(configMap: MembershipConfigMap): never {
 /** Sets or withdraws the confirmation, and retries on a conflict. */
 async function mark(
   configMap: MembershipConfigMap,
-  agreed: MembershipRecord | undefined,
+  agreed: { readonly generation: number; readonly until: string } | undefined,
   signal: AbortSignal,
 ): Promise<void> {
   for (;;) {
     signal.throwIfAborted();
     const stored = await readRecord(configMap, signal);
-    const { abandon: _before, ...record } = stored.record;
+    const { abandon: _before, abandonUntil: _expiry, ...record } = stored.record;
     if (agreed !== undefined && record.generation !== agreed.generation) return; // already abandoned
-    const next = agreed === undefined ? record : { ...record, abandon: agreed.generation };
+    const next = agreed === undefined ? record : { ...record, abandon: agreed.generation, abandonUntil: agreed.until };
     if ((await configMap.swap(stored, next, signal)) !== undefined) return;
   }
 }
@@ -151,6 +154,7 @@ function textOf(clusterName: string, { clusterId, generation, voters }: Membersh
     `cluster ${clusterName} (${clusterId}), generation ${generation}, voters ${ordinals}\n` +
     `Recovery abandons this generation: everything in ctx.replicated is lost, and data directories that still\n` +
     `hold it are quarantined (corrupt-<n>), not deleted. Your custom resources are not touched.\n` +
-    `It happens only if a majority of the voters' pods respond with empty storage. Restore their volumes instead if you can.\n`
+    `It happens only if a majority of the voters' pods respond with empty storage, within an hour of the confirmation.\n` +
+    `To keep the state of an operator instead, run recover --keep-state in a pod that still has its volume, or restore a backup.\n`
   );
 }

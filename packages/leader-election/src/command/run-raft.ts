@@ -1,14 +1,16 @@
 /**
- * The command `k8sop-raft`: inspects nodes from outside, and confirms a recovery.
+ * The command `k8sop-raft`: inspects nodes from outside, backs up and restores their state, and recovers a lost majority.
  *
  * Exit codes: 0 healthy or done; 1 unhealthy, corrupt or not done; 2 usage error.
  */
 import { parseArgs } from 'node:util';
 import { parseDuration } from '@k8sop/runtime';
 import { readProbePort } from '../env.ts';
-import type { RaftCommandOutput } from './command-output.ts';
+import { backupCommand } from './backup-command.ts';
+import type { RaftCommandOutput, RaftCommandStreams } from './command-output.ts';
 import { inspectCommand } from './inspect-command.ts';
 import { recoverCommand } from './recover-command.ts';
+import { restoreCommand } from './restore-command.ts';
 import { statusCommand } from './status-command.ts';
 
 const usage = `usage: k8sop-raft COMMAND
@@ -17,11 +19,22 @@ const usage = `usage: k8sop-raft COMMAND
       TARGET is the URL of a probe port, or a data directory; default http://127.0.0.1:<K8SOP_PROBE_PORT or 8081>
       in a cluster: kubectl exec my-operator-0 -- node_modules/.bin/k8sop-raft status
 
-  inspect DIR [--json]           print what a data directory holds, even a corrupt one; read-only
+  inspect DIR|FILE [--json]      print what a data directory holds, even a corrupt one, or verify a backup; read-only
 
-  recover CLUSTER [options]      allow a new bootstrap: after a majority of the disks is permanently lost, or when the
+  backup [DIR] > FILE            write a backup of ctx.replicated: in the leader's pod, or from a stopped or
+                                 quarantined DIR
+
+  restore [options] < FILE       replace ctx.replicated with a backup: in the pod of the only voter, or in any pod
+                                 after a majority of the disks is permanently lost
+  recover --keep-state [options] after such a loss, in a pod that still has its volume: continue with its state
+      --accept-data-loss         confirm; without it these two only print which writes can be lost
+      --data-dir DIR             of the replica, default K8SOP_RAFT_DATA_DIR
+      --wait DURATION            for pods that are starting or stopping, default 60s
+      --json
+
+  recover CLUSTER [options]      discard ctx.replicated, and allow a new bootstrap: after such a loss, or when the
                                  membership ConfigMap is missing and the unreachable replicas hold no cluster
-      --accept-data-loss         confirm; without it the command only prints what would be lost
+      --accept-data-loss         confirm, for an hour; without it the command only prints what would be lost
       --withdraw                 withdraw the confirmation
       --namespace NAME           of the ConfigMap raft-CLUSTER
       --kubeconfig FILE          default: KUBECONFIG, the pod's service account, ~/.kube/config
@@ -31,11 +44,25 @@ const usage = `usage: k8sop-raft COMMAND
 exit codes: 0 healthy or done; 1 unhealthy, corrupt or not done; 2 usage error
 `;
 
+const commandsOfOption: Readonly<Record<string, readonly string[]>> = {
+  'accept-data-loss': ['recover', 'recover --keep-state', 'restore'],
+  wait: ['recover', 'recover --keep-state', 'restore'],
+  'keep-state': ['recover --keep-state'],
+  'data-dir': ['recover --keep-state', 'restore'],
+  namespace: ['recover', 'recover --keep-state'],
+  withdraw: ['recover'],
+  kubeconfig: ['recover'],
+};
+
 /** @returns the exit code. */
-export async function runRaft(args: readonly string[], output: RaftCommandOutput): Promise<number> {
+export async function runRaft(
+  args: readonly string[],
+  output: RaftCommandOutput,
+  streams: RaftCommandStreams = process,
+): Promise<number> {
   let call: (() => Promise<number>) | 'help';
   try {
-    call = callOf(args, output);
+    call = callOf(args, output, streams);
   } catch (error) {
     output.err(`k8sop-raft: ${(error as Error).message}\n\n${usage}`);
     return 2;
@@ -53,13 +80,19 @@ export async function runRaft(args: readonly string[], output: RaftCommandOutput
 }
 
 /** @throws for anything that the usage does not allow. */
-function callOf(args: readonly string[], output: RaftCommandOutput): (() => Promise<number>) | 'help' {
+function callOf(
+  args: readonly string[],
+  output: RaftCommandOutput,
+  streams: RaftCommandStreams,
+): (() => Promise<number>) | 'help' {
   const { values, positionals } = parseArgs({
     args: [...args],
     options: {
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
       'accept-data-loss': { type: 'boolean' },
+      'keep-state': { type: 'boolean' },
+      'data-dir': { type: 'string' },
       withdraw: { type: 'boolean' },
       namespace: { type: 'string' },
       kubeconfig: { type: 'string' },
@@ -70,8 +103,14 @@ function callOf(args: readonly string[], output: RaftCommandOutput): (() => Prom
   const { json, help, ...forRecovery } = values;
   const [command, ...names] = positionals;
   if (help || command === 'help') return 'help';
-  const [foreign] = command === 'recover' ? [] : Object.keys(forRecovery);
-  if (foreign !== undefined) throw new TypeError(`--${foreign} belongs to recover`);
+  assertOptionsFit(
+    values['keep-state'] && command === 'recover' ? 'recover --keep-state' : command,
+    Object.keys(forRecovery),
+  );
+  const { namespace, kubeconfig, wait, withdraw = false } = forRecovery;
+  const acceptDataLoss = forRecovery['accept-data-loss'] ?? false;
+  const waitMs = parseDuration(wait ?? '60s', '--wait');
+  const restoring = { dataDir: forRecovery['data-dir'], namespace, acceptDataLoss, waitMs, json };
   const only = (what: string): string => {
     const [name, ...more] = names;
     if (name === undefined || more.length > 0) throw new TypeError(`${command} needs exactly one ${what}`);
@@ -79,16 +118,24 @@ function callOf(args: readonly string[], output: RaftCommandOutput): (() => Prom
   };
   switch (command) {
     case 'inspect': {
-      const directory = only('directory');
-      return () => inspectCommand(directory, { json }, output);
+      const path = only('directory or file');
+      return () => inspectCommand(path, { json }, output);
     }
+    case 'backup': {
+      const directory = names.length === 0 ? undefined : only('directory, or none');
+      return () => backupCommand(directory, streams, output);
+    }
+    case 'restore':
+      if (names.length > 0) throw new TypeError('restore reads the backup from its input: restore < FILE');
+      return () => restoreCommand({ ...restoring, source: 'backup', clusterName: undefined }, streams, output);
     case 'status':
       return () => statusCommand(names.length > 0 ? names : [ownProbes()], { json }, output);
     case 'recover': {
-      const { namespace, kubeconfig, wait, withdraw = false } = forRecovery;
-      const acceptDataLoss = forRecovery['accept-data-loss'] ?? false;
+      if (values['keep-state']) {
+        const clusterName = names.length === 0 ? undefined : only('cluster name, or none');
+        return () => restoreCommand({ ...restoring, source: 'ownLog', clusterName }, streams, output);
+      }
       if (withdraw && acceptDataLoss) throw new TypeError('--withdraw and --accept-data-loss contradict each other');
-      const waitMs = parseDuration(wait ?? '60s', '--wait');
       const clusterName = only('cluster name');
       return () =>
         recoverCommand({ clusterName, namespace, kubeconfig, acceptDataLoss, withdraw, waitMs, json }, output);
@@ -97,6 +144,14 @@ function callOf(args: readonly string[], output: RaftCommandOutput): (() => Prom
       throw new TypeError('a command is missing');
     default:
       throw new TypeError(`unknown command ${command}`);
+  }
+}
+
+function assertOptionsFit(command: string | undefined, options: readonly string[]): void {
+  for (const option of options) {
+    const commands = commandsOfOption[option] ?? [];
+    if (!commands.includes(command ?? ''))
+      throw new TypeError(`--${option} belongs to ${commands.join(', ')}; not to ${command}`);
   }
 }
 

@@ -22,13 +22,16 @@ export interface MemoryLimit {
   readonly usedBytes: () => number;
 }
 
+/** 0 when there is no limit. */
+export function containerLimitBytes(): number {
+  const limit = process.constrainedMemory();
+  return Number.isSafeInteger(limit) ? limit : 0; // a cgroup without a limit reports 2^64
+}
+
 export const processLimits: readonly MemoryLimit[] = [
   {
     name: 'container',
-    limitBytes: () => {
-      const limit = process.constrainedMemory();
-      return Number.isSafeInteger(limit) ? limit : 0; // a cgroup without a limit reports 2^64
-    },
+    limitBytes: containerLimitBytes,
     usedBytes: () => {
       try {
         return process.memoryUsage.rss();

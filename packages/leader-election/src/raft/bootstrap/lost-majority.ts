@@ -13,7 +13,14 @@
  * This must hold for twice the vote promise. A silent voter may be a partitioned leader, under timing that no responding node
  * knows. While there is one, it must hold for as long as any timing lets a lease last.
  */
-import { type Electorate, maxElectionTimeoutMs, type Member, type NodeId } from '@k8sop/raft-core';
+import {
+  type Electorate,
+  type IdentifyAnswer,
+  type LogIndex,
+  maxElectionTimeoutMs,
+  type Member,
+  type NodeId,
+} from '@k8sop/raft-core';
 import type { MembershipRecord } from './membership-config-map.ts';
 
 /** A node's response to Identify. */
@@ -33,6 +40,35 @@ export interface SelfDescription {
   readonly promiseMs: number;
   /** Undefined from a release that does not report it. */
   readonly electorate?: Electorate | undefined;
+  /** @default 0 */
+  readonly lastIndex?: LogIndex;
+  /** @default 0 */
+  readonly commit?: LogIndex;
+}
+
+export function describeNode(response: IdentifyAnswer): SelfDescription {
+  const { hello, empty, leaderId, leaderSeenMsAgo, electorate, lastIndex, commit } = response;
+  const { id, uuid, clusterId, generation, promiseMs } = hello;
+  return {
+    id,
+    uuid,
+    clusterId,
+    generation,
+    empty,
+    leaderId,
+    leaderSeenMsAgo,
+    promiseMs,
+    electorate,
+    lastIndex,
+    commit,
+  };
+}
+
+/** The nodes that have a log of the recorded generation: the highest commit index first, and then the longest log. */
+export function survivorsOf(record: MembershipRecord, responses: LossFacts['responses']): readonly SelfDescription[] {
+  return [...responses.values()]
+    .filter((node) => isOf(record, node) && node.generation === record.generation && (node.lastIndex ?? 0) > 0)
+    .sort((a, b) => (b.commit ?? 0) - (a.commit ?? 0) || (b.lastIndex ?? 0) - (a.lastIndex ?? 0));
 }
 
 /** - `alive`: nothing is proven. - `suspected`: lost, not for long enough yet. - `lost`: bootstrap the next generation. */

@@ -26,8 +26,14 @@ export interface MembershipRecord {
    * `k8sop-raft recover`; needed for storages on disk only, and void in the next generation.
    */
   readonly abandon?: number;
+  /** When `abandon` expires, in ISO 8601. A confirmation of k8sop 0.12.0 or earlier has none, and stays. */
+  readonly abandonUntil?: string;
   /** Uid of the StatefulSet that the cluster runs in. Recorded only if that StatefulSet is newer than the ConfigMap. */
   readonly statefulSet?: string;
+  /** This generation began, or may have begun, with a restored state. No leader of an earlier one replaces it. */
+  readonly restored?: boolean;
+  /** The uuid of a staged storage that will never become the initial member. See `state-restore.ts`. */
+  readonly cancelledRestore?: string;
 }
 
 interface SetIdentity {
@@ -57,6 +63,8 @@ export interface RecordOptions {
   readonly confirm: () => Promise<void>;
   /** The StatefulSet of the leader, if it is known. */
   readonly set?: SetIdentity | undefined;
+  /** Whether the leader's program restores states, so that any generation but the first may have begun with one. */
+  readonly canRestore?: boolean;
   /** Why the other cluster that the ConfigMap names may be alive; undefined when it cannot be. */
   readonly signOfLife: (record: MembershipRecord) => Promise<string | undefined>;
 }
@@ -67,6 +75,11 @@ export type RecordOutcome = 'kept' | 'changed' | 'created' | 'replaced';
 /** The ConfigMap's content for the next generation, with its initial member. */
 export function nextGeneration({ clusterId, generation }: MembershipRecord, founder: Member): MembershipRecord {
   return { clusterId, generation: generation + 1, founder, voters: [founder], pendingVoters: null };
+}
+
+/** Whether a person's confirmation that this generation may be left is in force. */
+export function mayAbandon({ generation, abandon, abandonUntil }: MembershipRecord, wallMs: number): boolean {
+  return abandon === generation && (abandonUntil === undefined || wallMs < Date.parse(abandonUntil));
 }
 
 /** The ConfigMap's content as read, with the `resourceVersion` that the next swap requires. */
@@ -182,21 +195,24 @@ export class MembershipConfigMap {
     }
   }
 
-  async #record(change: VotersChange, { signal, confirm, signOfLife, set }: RecordOptions): Promise<RecordOutcome> {
+  async #record(change: VotersChange, options: RecordOptions): Promise<RecordOutcome> {
+    const { signal, confirm, signOfLife, set } = options;
     const { clusterId, generation, voters, pendingVoters } = change;
     for (let attempt = 0; attempt < 5; attempt++) {
       const stored = await this.read(signal);
       if (stored === undefined) {
         await confirm();
-        if ((await this.create(this.#recreated(change), signal)) !== undefined) return 'created';
+        if ((await this.create(this.#recreated(change, options), signal)) !== undefined) return 'created';
         continue; // another node was first: read it
       }
       const { record } = stored;
+      if (record.restored === true && record.generation > generation)
+        throw this.#displaced(record, change, 'no earlier generation replaces a restored one');
       const isForeign = record.clusterId !== clusterId || record.generation > generation;
       const sign = isForeign ? await signOfLife(record) : undefined;
       if (sign !== undefined) throw this.#displaced(record, change, sign);
       const isStale = isForeign || record.generation < generation;
-      const next = isStale ? this.#recreated(change) : { ...record, voters, pendingVoters };
+      const next = isStale ? this.#recreated(change, options) : { ...record, voters, pendingVoters };
       const outcome = isStale ? 'replaced' : JSON.stringify(next) === JSON.stringify(record) ? 'kept' : 'changed';
       const adopted = set !== undefined && isLeftover({ ...stored, record: next }, set) && { statefulSet: set.uid };
       if (outcome === 'kept' && !adopted) return outcome;
@@ -219,11 +235,17 @@ export class MembershipConfigMap {
     );
   }
 
-  /** The node named as initial member holds the cluster's state already, so no node bootstraps it a second time. */
-  #recreated({ clusterId, generation, leader, voters, pendingVoters }: VotersChange): MembershipRecord {
+  /**
+   * The node named as initial member holds the cluster's state already, so no node bootstraps it a second time. Only the ConfigMap
+   * records a restore, so a generation whose content is lost keeps the protection of a restored one.
+   */
+  #recreated(change: VotersChange, { canRestore = false }: RecordOptions): MembershipRecord {
+    const { clusterId, generation, leader, voters, pendingVoters } = change;
     const known = this.#lastRead;
     const isKnown = known?.clusterId === clusterId && known.generation === generation;
-    return { clusterId, generation, founder: isKnown ? known.founder : leader, voters, pendingVoters };
+    const restored = isKnown ? known.restored === true : canRestore && generation > 1;
+    const founder = isKnown ? known.founder : leader;
+    return { clusterId, generation, founder, voters, pendingVoters, ...(restored && { restored }) };
   }
 
   /** Name of the ConfigMap, with its namespace. */

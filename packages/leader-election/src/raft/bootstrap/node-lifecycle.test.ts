@@ -323,6 +323,18 @@ describe('a replica with an empty disk, whose ConfigMap names three voters', () 
     },
   );
 
+  it.each([
+    { confirmation: 'that has not expired', forMs: 60_000, generation: 2 },
+    { confirmation: 'of an earlier release, without an expiry', forMs: undefined, generation: 2 },
+    { confirmation: 'that has expired', forMs: -1, generation: undefined },
+  ])('bootstraps generation $generation with a confirmation $confirmation', async ({ forMs, generation }) => {
+    await using newcomer = await started(['', 'old'], ({ clock, configMap }) => {
+      const expiry = forMs === undefined ? {} : { abandonUntil: new Date(clock.wallMs() + forMs).toISOString() };
+      return configMap.swap({ resourceVersion: '1' }, { ...record, abandon: 1, ...expiry }, signal);
+    });
+    expect(newcomer.bootstrapped?.generation).toBe(generation);
+  });
+
   it('no longer counts the majority as lost when it is partitioned', async () => {
     await using newcomer = await started(['', 'old']);
     newcomer.responses = new Map();

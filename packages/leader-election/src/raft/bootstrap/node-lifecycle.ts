@@ -5,14 +5,7 @@
  * While a leader is known, this asks neither the API server nor peers. All waits are bounded, and an unreachable API
  * server only postpones: nothing is ever bootstrapped or abandoned on a guess.
  */
-import {
-  type BootstrapOptions,
-  type ClusterName,
-  configurationOf,
-  type IdentifyAnswer,
-  type NodeId,
-  ordinalOf,
-} from '@k8sop/raft-core';
+import { type BootstrapOptions, type ClusterName, configurationOf, type NodeId, ordinalOf } from '@k8sop/raft-core';
 import { isRestoredCluster } from '@k8sop/raft-core/internal';
 import { type Clock, sleep } from '@k8sop/runtime';
 import { redactedMessageOf } from '@k8sop/runtime/internal';
@@ -21,19 +14,33 @@ import { bootstrapVerdict } from './bootstrap-rule.ts';
 import { signOfLife } from './other-cluster.ts';
 import {
   isLeftover,
+  mayAbandon,
   type MembershipConfigMap,
   type MembershipRecord,
   nextGeneration,
   type StoredRecord,
 } from './membership-config-map.ts';
-import { hearsLeader, lostMajority, ordinalsOf, type SelfDescription } from './lost-majority.ts';
+import {
+  describeNode,
+  hearsLeader,
+  lostMajority,
+  ordinalsOf,
+  type SelfDescription,
+  survivorsOf,
+} from './lost-majority.ts';
 import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
 import { electionGraceMs, fewestReplicas, listedIds, type RaftSettings } from '../protocol/raft-settings.ts';
 import { ReportLimiter } from '../protocol/report-limiter.ts';
 import { type ReplicaReading, wants } from '../main-thread/wanted-replicas.ts';
 import { missingVoters } from './missing-voters.ts';
 import { forbiddenVerb, rbacAdvice } from './rbac-advice.ts';
-import { missingVotersAdvice, type RecoveryAdvice, recoveryCommand, restoredClusterAdvice } from './recovery-advice.ts';
+import {
+  lostMajorityWayOut,
+  missingVotersAdvice,
+  type RecoveryAdvice,
+  recoveryCommand,
+  restoredClusterAdvice,
+} from './recovery-advice.ts';
 
 export interface NodeLifecycleOptions {
   readonly node: ParticipatingNode;
@@ -46,6 +53,8 @@ export interface NodeLifecycleOptions {
   /** The StatefulSet as it is now. */
   readonly replicas: (signal: AbortSignal) => Promise<ReplicaReading>;
   readonly recoveryAdvice: RecoveryAdvice;
+  /** Whether the replicas serve `k8sop-raft restore` and `recover --keep-state`. @default false */
+  readonly canRestore?: boolean;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Receives what the node waits for, as a sentence. Each call replaces the last. */
@@ -64,6 +73,9 @@ export interface NodeLifecycleOptions {
  * - `lost`: the majority is proven to be lost.
  */
 export type Outlook = 'forming' | 'lost' | undefined;
+
+/** May stop the node, and then resolves with the storage on which it begins again. A rejection is fatal. */
+export type StorageChange = () => Promise<OpenedStorage | undefined>;
 
 type CheckOutcome = 'settled' | 'waits' | 'suspects' | 'superseded';
 
@@ -88,6 +100,7 @@ export class NodeLifecycle {
   /** Since when no leader is known. */
   #leaderlessAtMs: number | undefined;
   #outlook: Outlook;
+  #interruption: StorageChange | undefined;
 
   constructor(options: NodeLifecycleOptions) {
     this.#options = options;
@@ -105,14 +118,16 @@ export class NodeLifecycle {
     return this.#outlook;
   }
 
-  /** Runs until the signal aborts. @throws fatal errors of the node: a storage failure or a broken invariant. */
-  async run(): Promise<void> {
+  /** Runs `prepare`, and then the node until the signal aborts. @throws fatal errors of the node: a storage failure or a broken invariant. */
+  async run(prepare?: StorageChange): Promise<void> {
     const { signal } = this.#options;
     try {
+      this.#storage = (await prepare?.()) ?? this.#storage;
       while (!signal.aborted) {
         await this.#begin();
-        await this.#stay();
-        this.#storage = await this.#abandonGeneration();
+        this.#storage = await this.#stay();
+        this.#suspectedAtMs = undefined;
+        this.#leaderlessAtMs = undefined;
       }
     } catch (error) {
       this.#joined.reject(error);
@@ -120,11 +135,29 @@ export class NodeLifecycle {
     }
   }
 
+  /** Runs `change` in place of the next check, and resolves with its result. Call it again only after that. */
+  interrupt(change: StorageChange): ReturnType<StorageChange> {
+    return new Promise((resolve) => {
+      this.#interruption = () => {
+        this.#interruption = undefined;
+        const result = change();
+        resolve(result);
+        return result;
+      };
+    });
+  }
+
+  /** The Identify responses of the recorded voters and the wanted replicas, and this node's own. */
+  async askReplicas(record: MembershipRecord, reading: ReplicaReading): Promise<ReadonlyMap<NodeId, SelfDescription>> {
+    const { node, settings } = this.#options;
+    return await this.#askAll(idsToAsk(record, settings, reading), await node.standing());
+  }
+
   /** For a leader that finds another cluster in the ConfigMap: why that cluster may be alive; undefined when it cannot be. */
   async signOfLife(record: MembershipRecord): Promise<string | undefined> {
-    const { node, settings, replicas, signal } = this.#options;
+    const { settings, replicas, signal } = this.#options;
     const reading = await replicas(signal).catch(() => 'denied' as const); // then no pod is known to be gone
-    const responses = await this.#askAll(idsToAsk(record, settings, reading), await node.standing());
+    const responses = await this.askReplicas(record, reading);
     const isUnlisted = (id: NodeId): boolean => reading === 'none' && listedIds(settings)?.includes(id) === false;
     return signOfLife(record, { responses, isGone: (id) => isUnlisted(id) || isScaledAway(reading, id) });
   }
@@ -147,11 +180,13 @@ export class NodeLifecycle {
     if (beginning.type === 'resume' || beginning.type === 'bootstrap') this.#joined.resolve();
   }
 
-  /** Resolves when this node's generation was abandoned by others. */
-  async #stay(): Promise<void> {
+  /** Resolves with the next storage, once others have abandoned this node's generation, or an interruption has stopped the node. */
+  async #stay(): Promise<OpenedStorage> {
     const { clock, signal, doing } = this.#options;
     for (let waitMs = firstWaitMs; ; ) {
       signal.throwIfAborted();
+      const changed = await this.#interruption?.();
+      if (changed !== undefined) return changed;
       let check: CheckOutcome;
       try {
         check = await this.#check();
@@ -166,7 +201,7 @@ export class NodeLifecycle {
         this.#report('warn', 'raft: cannot find the cluster; retrying', failure);
         check = 'waits';
       }
-      if (check === 'superseded') return;
+      if (check === 'superseded') return await this.#abandonGeneration();
       waitMs = check === 'waits' ? Math.min(lastWaitMs, waitMs * 1.5) : firstWaitMs;
       await sleep(clock, check === 'settled' ? idleCheckMs : waitMs, { signal });
     }
@@ -281,7 +316,7 @@ export class NodeLifecycle {
 
   /** Finds a replica that leads, or proof that none can. */
   async #seek(stored: StoredRecord, standing: MemberState): Promise<CheckOutcome> {
-    const { settings, replicas, clock, signal, doing, recoveryAdvice } = this.#options;
+    const { settings, replicas, clock, signal, doing } = this.#options;
     const { record } = stored;
     const { clusterId, configuration } = standing;
     const beginning = clusterId === '' ? beginningOf(this.#storage, record) : undefined;
@@ -311,7 +346,7 @@ export class NodeLifecycle {
     if (verdict.type !== 'lost') return verdict.type === 'suspected' ? 'suspects' : 'waits';
     this.#outlook = 'lost';
     const { why } = verdict;
-    if (settings.dataDir === undefined || record.abandon === record.generation)
+    if (settings.dataDir === undefined || mayAbandon(record, clock.wallMs()))
       return await this.#bootstrapNext(stored, why);
     if (isReinstall) {
       const silent = wantedIds(settings, reading).filter((id) => !responses.has(id)); // may have kept its volume
@@ -319,13 +354,15 @@ export class NodeLifecycle {
       doing(`reinstalled with empty volumes; no response from ${ordinalsOf(silent.map((id) => ({ id })))} yet`);
       return 'suspects';
     }
-    const command = recoveryCommand(settings);
-    doing(`the majority is lost (${why}): restore their volumes, or ${recoveryAdvice(`run ${command}`)}`);
-    this.#report('warn', `raft: the majority is lost; restore the volumes, or ${recoveryAdvice('run the command')}`, {
-      why,
-      command,
-    });
+    this.#reportLostMajority(why, survivorsOf(record, responses)[0]?.id);
     return 'suspects';
+  }
+
+  #reportLostMajority(why: string, survivor: NodeId | undefined): void {
+    const { settings, doing, recoveryAdvice, canRestore = false } = this.#options;
+    const { command, wayOut } = lostMajorityWayOut(settings, { recoveryAdvice, canRestore, survivor });
+    doing(`the majority is lost (${why}): ${wayOut(`run ${command}`)}`);
+    this.#report('warn', `raft: the majority is lost; ${wayOut('run the command')}`, { why, command });
   }
 
   #reportOtherCluster(clusterIds: { readonly storage: string; readonly configMap: string }): void {
@@ -348,13 +385,15 @@ export class NodeLifecycle {
     { configuration, generation }: MemberState,
     responses: ReadonlyMap<NodeId, SelfDescription>,
   ): void {
-    const { settings, doing, recoveryAdvice } = this.#options;
+    const { settings, doing, recoveryAdvice, canRestore = false } = this.#options;
     const missing =
       missingVoters(configuration, responses) ?? missingVoters({ voters: record.voters, outgoing: [] }, responses);
     const why = missing ?? `no leader of generation ${generation} responds`;
     const isLedElsewhere = [...responses.values()].some((response) => hearsLeader(response, electionGraceMs(settings)));
     const advice =
-      missing === undefined || isLedElsewhere ? {} : { fix: missingVotersAdvice(settings, record, recoveryAdvice) };
+      missing === undefined || isLedElsewhere
+        ? {}
+        : { fix: missingVotersAdvice(settings, record, { recoveryAdvice, canRestore }) };
     doing(why);
     this.#warnIfLasting('raft: no leader', { why, ...advice });
   }
@@ -382,8 +421,6 @@ export class NodeLifecycle {
     const { node, log, doing } = this.#options;
     doing('joining the next generation');
     const storage = await node.discard();
-    this.#suspectedAtMs = undefined;
-    this.#leaderlessAtMs = undefined;
     log('warn', 'raft: this generation was abandoned; joining the next one as a new member', {
       kept: storage.setAside ?? 'nothing (memory)',
     });
@@ -401,7 +438,7 @@ export class NodeLifecycle {
     const asked = others.map(async (other) => [other, await node.identify(other, identifyLimitMs)] as const);
     const responses = new Map<NodeId, SelfDescription>();
     for (const [other, response] of await Promise.all(asked)) {
-      if (response !== undefined) responses.set(other, describe(response));
+      if (response !== undefined) responses.set(other, describeNode(response));
     }
     const { identity, empty } = this.#storage;
     const ours = { id, uuid: identity.uuid, clusterId, generation, empty: empty && clusterId === '' };
@@ -484,11 +521,6 @@ function isScaledAway(reading: ReplicaReading, id: NodeId): boolean {
 
 function firstIds(count: number): readonly NodeId[] {
   return Array.from({ length: count }, (_, index) => index + 1);
-}
-
-function describe({ hello, empty, leaderId, leaderSeenMsAgo, electorate }: IdentifyAnswer): SelfDescription {
-  const { id, uuid, clusterId, generation, promiseMs } = hello;
-  return { id, uuid, clusterId, generation, empty, leaderId, leaderSeenMsAgo, promiseMs, electorate };
 }
 
 /** Whether the node itself has failed, as opposed to an unreachable API server or peer. */

@@ -1,7 +1,7 @@
 /** The ways out of a lost majority that a node logs. The command `k8sop-raft recover` is not on the `PATH` of a pod. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Member, ordinalOf } from '@k8sop/raft-core';
+import { type Member, type NodeId, ordinalOf } from '@k8sop/raft-core';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
 
 /** From a built file of `k8sop`, and from one of `@k8sop/operator`. */
@@ -10,7 +10,7 @@ const commandPaths = ['../bin/k8sop-raft.js', 'bin/k8sop-raft.js'];
 /** Completes the last step of a way out, which discards the replicated state, with whatever the user should try first. */
 export type RecoveryAdvice = (discardStep: string) => string;
 
-/** An operator cannot restore a backup, so nothing comes first. */
+/** For an operator. Where it has a state to keep, its advice names `keepStateCommand` instead. */
 export const discardAdvice: RecoveryAdvice = (discardStep) => discardStep;
 
 export const restoreAdvice: RecoveryAdvice = (discardStep) =>
@@ -22,9 +22,10 @@ export const restoredClusterAdvice: string =
   'the leader overwrites the ConfigMap once they respond without the data of the other cluster. ' +
   'If the other cluster still has its disks, it may have newer writes, so compare their data before you change a node';
 
-export function recoveryCommand(
-  settings: Pick<RaftSettings, 'clusterName' | 'namespace' | 'set' | 'id' | 'peers'>,
-): string {
+type CommandSettings = Pick<RaftSettings, 'clusterName' | 'namespace' | 'set' | 'id' | 'peers'>;
+
+/** The command that discards the state. */
+export function recoveryCommand(settings: CommandSettings): string {
   const { clusterName, namespace, set, id, peers } = settings;
   const recover = `recover ${clusterName} --namespace ${namespace}`;
   const file = commandPaths.map((path) => join(import.meta.dirname, path)).find((path) => existsSync(path));
@@ -33,18 +34,50 @@ export function recoveryCommand(
   return `kubectl exec --namespace ${namespace} ${set}-${ordinalOf(id)} -- node '${file}' ${recover}`;
 }
 
+/** The command that continues with the state of the replica `id`, where it must run. */
+function keepStateCommand(settings: CommandSettings, id: NodeId): string {
+  return `${recoveryCommand({ ...settings, id })} --keep-state`;
+}
+
+export interface LostMajorityFacts {
+  readonly recoveryAdvice: RecoveryAdvice;
+  /** Whether the replicas serve `k8sop-raft restore` and `recover --keep-state`. */
+  readonly canRestore: boolean;
+  /** The replica with the newest log, if one responds. */
+  readonly survivor: NodeId | undefined;
+}
+
+/** The way out once the majority is proven to be lost. `wayOut` gets the words for running the command. */
+export function lostMajorityWayOut(
+  settings: CommandSettings,
+  { recoveryAdvice, canRestore, survivor }: LostMajorityFacts,
+): { readonly command: string; readonly wayOut: (run: string) => string } {
+  if (canRestore && survivor !== undefined) {
+    return {
+      command: keepStateCommand(settings, survivor),
+      wayOut: (run) => `to keep the state of replica ${ordinalOf(survivor)}, ${run}`,
+    };
+  }
+  const first = canRestore
+    ? 'start a replica that still has its volume, or use k8sop-raft restore with a backup. Only if there is no state to keep, '
+    : 'restore the volumes, or ';
+  return { command: recoveryCommand(settings), wayOut: (run) => `${first}${recoveryAdvice(run)}` };
+}
+
 /** The way out for a node that needs missing voters. A recovery begins only once the ConfigMap's voters have lost their majority. */
 export function missingVotersAdvice(
-  settings: Parameters<typeof recoveryCommand>[0] & Pick<RaftSettings, 'dataDir'>,
+  settings: CommandSettings & Pick<RaftSettings, 'dataDir'>,
   { voters, pendingVoters }: { readonly voters: readonly Member[]; readonly pendingVoters: readonly Member[] | null },
-  recoveryAdvice: RecoveryAdvice,
+  { recoveryAdvice, canRestore }: Omit<LostMajorityFacts, 'survivor'>,
 ): string {
   if (settings.dataDir === undefined)
     return 'if their processes have exited and no replica leads, restart all replicas, which discards the replicated state';
   const recorded = new Set([...voters, ...(pendingVoters ?? [])].map(({ id }) => ordinalOf(id)));
-  const discardStep = `start the replicas ${[...recorded].join(', ')} on empty volumes, and discard the replicated state with ${recoveryCommand(settings)}`;
+  const ordinals = [...recorded].join(', ');
+  const keepStep = `start a majority of the replicas ${ordinals} on empty volumes, and keep the state of this one with ${keepStateCommand(settings, settings.id)}`;
+  const discardStep = `start the replicas ${ordinals} on empty volumes, and discard the replicated state with ${recoveryCommand(settings)}`;
   return (
     'start them on their original volumes, also if they were scaled away. Only if those volumes are permanently lost and no replica leads: ' +
-    `back up the remaining volumes, ${recoveryAdvice(discardStep)}`
+    `back up the remaining volumes, ${canRestore ? keepStep : recoveryAdvice(discardStep)}`
   );
 }

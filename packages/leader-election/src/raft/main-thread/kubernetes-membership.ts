@@ -6,9 +6,13 @@ import { withinLimit } from '../../within-limit.ts';
 import { MembershipConfigMap, type RecordOutcome, type VotersChange } from '../bootstrap/membership-config-map.ts';
 import { NodeLifecycle, type NodeLifecycleOptions } from '../bootstrap/node-lifecycle.ts';
 import { forbiddenVerb, rbacAdvice } from '../bootstrap/rbac-advice.ts';
+import { StateRestore, type StateRestoreOptions } from '../restore/state-restore.ts';
 import { readReplicas, type ReplicaSet, type ReplicaWatch, wants, watchReplicas } from './wanted-replicas.ts';
 
-export interface KubernetesMembershipOptions extends Omit<NodeLifecycleOptions, 'configMap' | 'replicas'> {
+export interface KubernetesMembershipOptions
+  extends Omit<NodeLifecycleOptions, 'configMap' | 'replicas' | 'canRestore'> {
+  /** Only an operator with a data directory has restores. */
+  readonly restores?: Pick<StateRestoreOptions, 'node' | 'memoryLimitBytes'> | undefined;
   readonly client: KubeClient;
   readonly confirmVoters: (voters: readonly Member[]) => Promise<void>;
   readonly found: ReplicaWatch['found'];
@@ -22,20 +26,23 @@ const wantedLimitMs = 1_000;
 
 export class KubernetesMembership {
   readonly lifecycle: NodeLifecycle;
+  readonly restore: StateRestore | undefined;
   readonly #options: KubernetesMembershipOptions;
   readonly #configMap: MembershipConfigMap;
   #set: ReplicaSet | undefined;
   #denial: { readonly verb: string; readonly message: string } | undefined;
 
   constructor(options: KubernetesMembershipOptions) {
-    const { client, settings } = options;
+    const { client, settings, restores } = options;
     this.#options = options;
     this.#configMap = new MembershipConfigMap(client, settings);
-    this.lifecycle = new NodeLifecycle({
+    const shared = {
       ...options,
       configMap: this.#configMap,
-      replicas: (signal) => readReplicas(client, settings, signal),
-    });
+      replicas: (signal: AbortSignal) => readReplicas(client, settings, signal),
+    };
+    this.lifecycle = new NodeLifecycle({ ...shared, canRestore: restores !== undefined });
+    this.restore = restores && new StateRestore({ ...shared, ...restores, lifecycle: this.lifecycle });
   }
 
   /** The StatefulSet as it was read last. */
@@ -64,7 +71,7 @@ export class KubernetesMembership {
           `cannot get StatefulSet ${settings.namespace}/${settings.set} (forbidden), so replicas removed by a scale-down stay Raft members; grant the service account get on it`,
         ),
     });
-    await this.lifecycle.run();
+    await this.lifecycle.run(async () => await this.restore?.settle());
   }
 
   /** @throws `RAFT_NOT_LEADER`, `API_UNREACHABLE`; `RAFT_WRONG_CLUSTER` if the ConfigMap names another cluster, which must stop all writes. */
@@ -88,6 +95,7 @@ export class KubernetesMembership {
         signal,
         confirm: () => confirmVoters(change.voters),
         set: this.#set,
+        canRestore: this.restore !== undefined,
         signOfLife: (record) => this.lifecycle.signOfLife(record),
       }),
     );

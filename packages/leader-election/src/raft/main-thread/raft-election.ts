@@ -12,12 +12,14 @@ import {
   RuntimeError,
   sleep,
 } from '@k8sop/runtime';
+import { containerLimitBytes, redactedMessageOf } from '@k8sop/runtime/internal';
 import type { ElectionPorts, OpenElection } from '../../election.ts';
 import { ApiSilence } from './api-silence.ts';
 import { Departure } from './departure.ts';
 import { discardAdvice } from '../bootstrap/recovery-advice.ts';
 import { KubernetesMembership } from './kubernetes-membership.ts';
 import { type GrantedLease, LeaseGate } from '../../lease-gate.ts';
+import { mapSizeReport } from './map-size-report.ts';
 import type { ElectionReport } from '../protocol/node-report.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
@@ -25,6 +27,7 @@ import { longestHoldMs, raftHealth, raftReadiness, startHoldMs } from './raft-re
 import { RaftThread } from './raft-thread.ts';
 import type { LapseEvent, NodeView, RoleChange } from '../protocol/raft-thread-protocol.ts';
 import { ReplicatedMap } from './replicated-map.ts';
+import { serveControl } from '../restore/control-server.ts';
 import { RoleLog } from './role-log.ts';
 import { quarantineMessage, startupWarnings } from './startup-warnings.ts';
 import type { ReplicaReading } from './wanted-replicas.ts';
@@ -57,6 +60,7 @@ class RaftElection implements OpenElection {
   #thread: RaftThread | undefined;
   #membership: KubernetesMembership | undefined;
   #departure: Departure | undefined;
+  #control: Disposable | undefined;
   #view: NodeView | undefined;
   #problem = 'the node is starting';
   #failure: Error | undefined;
@@ -130,6 +134,7 @@ class RaftElection implements OpenElection {
       },
       view: (view, changes) => this.#seen(view, changes),
       lapse: (event) => this.#reportLapse(event),
+      size: mapSizeReport({ ...this.#ports, memoryLimitBytes: containerLimitBytes }),
       slowWrite: (pendingMs) =>
         this.#logger.warn('raft: a write to the disk is slow', { directory: this.#settings.dataDir, pendingMs }),
       problem: (message) => this.#warn(message),
@@ -144,7 +149,7 @@ class RaftElection implements OpenElection {
       throw new RaftError(
         'RAFT_INVALID_OPTION',
         `data directory ${this.#settings.dataDir} was restored from a backup file, and an operator cannot start on it. ` +
-          'To rejoin a running cluster, move the directory aside. After a lost majority, restore copies of all volumes instead',
+          'Move the directory aside, start the replica, and give it the backup with k8sop-raft restore',
       );
     }
     this.#thread = thread;
@@ -160,6 +165,7 @@ class RaftElection implements OpenElection {
       signal: this.#stop.signal,
     });
     this.#background = membership.run().catch((error: unknown) => this.#ended(error as Error));
+    this.#control = await this.#serveControl(thread, membership);
   }
 
   /** A silent peer may be partitioned and serve webhooks, so only responses count. */
@@ -182,6 +188,7 @@ class RaftElection implements OpenElection {
   async [Symbol.asyncDispose](): Promise<void> {
     const thread = this.#thread;
     if (this.#stop.signal.aborted || thread === undefined) return;
+    this.#control?.[Symbol.dispose]();
     if (this.#failure === undefined && this.#departure !== undefined) {
       thread.beginStopping();
       const transferred = await this.#departure.transferAgain();
@@ -203,6 +210,10 @@ class RaftElection implements OpenElection {
     const { clock, client } = this.#ports;
     return new KubernetesMembership({
       node: thread,
+      restores:
+        this.#settings.dataDir === undefined
+          ? undefined
+          : { node: thread.onDisk, memoryLimitBytes: containerLimitBytes },
       storage,
       settings: this.#settings,
       client,
@@ -218,6 +229,19 @@ class RaftElection implements OpenElection {
       },
       log: (level, message, fields) => this.#logger[level](message, fields),
     });
+  }
+
+  /** An operator that cannot create the socket works without it. */
+  async #serveControl({ onDisk }: RaftThread, { restore }: KubernetesMembership): Promise<Disposable | undefined> {
+    const { dataDir } = this.#settings;
+    if (dataDir === undefined || restore === undefined) return undefined;
+    try {
+      return await serveControl({ dataDir, node: onDisk, restore, clock: this.#ports.clock });
+    } catch (error) {
+      const fields = { error: redactedMessageOf(error), remedy: 'mount a writable /dev/shm' };
+      this.#logger.info('raft: no control socket, so k8sop-raft cannot back up or restore this replica', fields);
+      return undefined;
+    }
   }
 
   /** Handles each read of the StatefulSet, which happens every few seconds. */

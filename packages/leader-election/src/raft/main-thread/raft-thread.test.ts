@@ -10,6 +10,7 @@ const listener: RaftThreadListener = {
   revoke: () => {},
   view: () => {},
   lapse: () => {},
+  size: () => {},
   slowWrite: () => {},
   problem: () => {},
   certificates: () => {},

@@ -14,6 +14,7 @@ import type { CertificateExpiry } from '@k8sop/raft-grpc';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import type { WantedReplicas } from '../raft-thread/membership-plan.ts';
 import type { KvListing } from '../protocol/kv-listing.ts';
+import type { MapSize } from '../protocol/map-size.ts';
 import type { NodeReport } from '../protocol/node-report.ts';
 import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';
@@ -23,11 +24,13 @@ import {
   type PlainError,
   plainError,
   type RoleChange,
+  streamsAmong,
   type ThreadData,
   type ThreadRequest,
   type ToMain,
   type ToThread,
 } from '../protocol/raft-thread-protocol.ts';
+import type { RestorableNode } from '../protocol/restorable-node.ts';
 import { SharedLease } from '../protocol/shared-lease.ts';
 import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
 
@@ -36,6 +39,8 @@ export interface RaftThreadListener {
   revoke(term: number): void;
   view(view: NodeView, changes: readonly RoleChange[]): void;
   lapse(event: LapseEvent): void;
+  /** The size of the replicated map has changed. */
+  size(size: MapSize): void;
   /** A write has been pending for over a second. Called at most once a minute. */
   slowWrite(pendingMs: number): void;
   problem(message: string): void;
@@ -54,6 +59,16 @@ type WithoutNumber<T> = T extends { readonly request: number } ? Omit<T, 'reques
 
 export class RaftThread implements AsyncDisposable, ParticipatingNode {
   readonly lease: SharedLease;
+  /** Only for a node with a data directory. */
+  readonly onDisk: RestorableNode = {
+    describe: this.#onDisk('describe'),
+    backup: this.#onDisk('backup'),
+    stage: this.#onDisk('stage'),
+    unstage: this.#onDisk('unstage'),
+    seal: this.#onDisk('seal'),
+    sealed: this.#onDisk('sealed'),
+    unseal: this.#onDisk('unseal'),
+  };
   readonly #worker: Worker;
   readonly #listener: RaftThreadListener;
   readonly #waiting = new Map<number, { resolve: (value: unknown) => void; reject: (error: Error) => void }>();
@@ -189,6 +204,10 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     if ((await this.#ended.promise) !== undefined) await this.#worker.terminate();
   }
 
+  #onDisk<Method extends keyof RestorableNode>(method: Method): RestorableNode[Method] {
+    return ((...args: unknown[]) => this.#ask({ type: 'onDisk', method, args })) as RestorableNode[Method];
+  }
+
   #ask(request: WithoutNumber<ThreadRequest>): Promise<unknown> {
     if (this.#over !== undefined) return Promise.reject(this.#over);
     this.#count += 1;
@@ -200,7 +219,7 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
   }
 
   #send(message: ToThread): void {
-    this.#worker.postMessage(message);
+    this.#worker.postMessage(message, message.type === 'onDisk' ? streamsAmong(message.args) : undefined);
   }
 
   #receive(message: ToMain): void {
@@ -217,6 +236,8 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
       case 'lapse':
       case 'timingRaised':
         return this.#listener.lapse(message);
+      case 'size':
+        return this.#listener.size(message.size);
       case 'slowWrite':
         return this.#listener.slowWrite(message.pendingMs);
       case 'problem':

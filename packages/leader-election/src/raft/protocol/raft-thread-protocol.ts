@@ -6,8 +6,10 @@ import type { BootstrapOptions, ClusterName, Member, NodeId, Role, TraceEvent } 
 import type { CertificateExpiry } from '@k8sop/raft-grpc';
 import type { RecordOutcome, VotersChange } from '../bootstrap/membership-config-map.ts';
 import type { WantedReplicas } from '../raft-thread/membership-plan.ts';
+import type { MapSize } from './map-size.ts';
 import type { OpenedStorage } from './participating-node.ts';
 import type { RaftSettings } from './raft-settings.ts';
+import type { RestorableNode } from './restorable-node.ts';
 import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
 
 export interface ThreadData {
@@ -69,6 +71,7 @@ export type ToMain =
   /** `changes`: since the last view. */
   | { readonly type: 'view'; readonly view: NodeView; readonly changes: readonly RoleChange[] }
   | LapseEvent
+  | { readonly type: 'size'; readonly size: MapSize }
   | { readonly type: 'slowWrite'; readonly pendingMs: number }
   | { readonly type: 'problem'; readonly message: string }
   | { readonly type: 'certificates'; readonly expiry: CertificateExpiry }
@@ -83,6 +86,13 @@ export type ToThread =
   | { readonly type: 'restart'; readonly request: number; readonly bootstrap: BootstrapOptions }
   /** Forget the cluster, and open an empty storage. */
   | { readonly type: 'discard'; readonly request: number }
+  /** Call a method of the node on disk. Streams among its arguments and its result are transferred. */
+  | {
+      readonly type: 'onDisk';
+      readonly request: number;
+      readonly method: keyof RestorableNode;
+      readonly args: readonly unknown[];
+    }
   | { readonly type: 'standing'; readonly request: number }
   | { readonly type: 'report'; readonly request: number }
   | { readonly type: 'identify'; readonly request: number; readonly id: NodeId; readonly limitMs: number }
@@ -114,6 +124,11 @@ export type ToThread =
 
 /** Requests that the thread responds to. */
 export type ThreadRequest = Exclude<Extract<ToThread, { readonly request: number }>, { readonly type: 'recorded' }>;
+
+/** The values that must be transferred, because they cannot be copied. */
+export function streamsAmong(values: readonly unknown[]): ReadableStream[] {
+  return values.filter((value) => value instanceof ReadableStream);
+}
 
 export function plainError(error: unknown): PlainError {
   const { code, message } = error as { code?: unknown; message?: unknown };

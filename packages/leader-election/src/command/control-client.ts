@@ -1,0 +1,59 @@
+/** The command's side of the control socket: requests to the replica that runs on a data directory. */
+import { once } from 'node:events';
+import { type IncomingMessage, request } from 'node:http';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { readRaftEnvironment } from '../env.ts';
+import { assertPrivateFolder, controlSocketPath } from '../raft/restore/control-socket.ts';
+
+/** No replica listens for this data directory. */
+export class NoReplica extends Error {}
+
+/** @throws unless a directory is given, or the environment names one. */
+export function dataDirectoryOf(given: string | undefined, howToName: string): string {
+  const directory = given ?? readRaftEnvironment().dataDir;
+  if (directory !== undefined) return directory;
+  throw new Error(
+    `K8SOP_RAFT_DATA_DIR is not set. Run this in a replica's pod, with kubectl exec. If .dataDir() sets the directory, ${howToName}. ` +
+      'A replica that keeps its log in memory has no backups',
+  );
+}
+
+/** Resolves with the body of a successful response. @throws `NoReplica`; an error with the replica's message. */
+export async function askReplica(dataDir: string, path: string, body?: Readable): Promise<Readable> {
+  const socketPath = await findSocket(dataDir);
+  const call = request({ socketPath, path, method: 'POST', agent: false, headers: { connection: 'keep-alive' } });
+  body?.on('error', (error) => call.destroy(error)).pipe(call);
+  if (body === undefined) call.end();
+  try {
+    const [response] = (await once(call, 'response')) as [IncomingMessage];
+    call.on('error', () => {}); // the response reports a broken connection too
+    response.on('close', () => call.destroy());
+    if (response.statusCode !== 200) throw new Error(await text(response));
+    return response;
+  } catch (error) {
+    throw connectionError(dataDir, error as NodeJS.ErrnoException);
+  } finally {
+    body?.destroy();
+  }
+}
+
+async function findSocket(dataDir: string): Promise<string> {
+  const socketPath = await controlSocketPath(dataDir).catch((cause: Error) => {
+    throw new Error(`cannot read the data directory ${dataDir}: ${cause.message}`, { cause });
+  });
+  await assertPrivateFolder(socketPath).catch((error: NodeJS.ErrnoException) => {
+    throw connectionError(dataDir, error);
+  });
+  return socketPath;
+}
+
+function connectionError(dataDir: string, cause: NodeJS.ErrnoException): Error {
+  if (cause.code === 'ENOENT' || cause.code === 'ECONNREFUSED') {
+    const advice = 'run this in the pod of a running replica, as its user. Its log says if it has no control socket';
+    return new NoReplica(`no replica serves the data directory ${dataDir}; ${advice}`, { cause });
+  }
+  if (cause.code !== 'ECONNRESET' && cause.code !== 'EPIPE') return cause;
+  const advice = 'k8sop-raft status shows its generation once it runs again, and repeating the command is safe';
+  return new Error(`the replica has stopped before it responded; ${advice}`, { cause });
+}

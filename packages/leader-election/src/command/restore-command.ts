@@ -1,0 +1,73 @@
+/** `k8sop-raft restore` and `recover --keep-state`: print what can be lost, and then ask the replica of this pod to do the work. */
+import { json } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
+import { systemClock } from '@k8sop/runtime';
+import type { RestoreSource } from '../raft/restore/restore-rule.ts';
+import type { RestorePlan, RestoreResult } from '../raft/restore/state-restore.ts';
+import type { RaftCommandOutput, RaftCommandStreams } from './command-output.ts';
+import { askReplica, dataDirectoryOf } from './control-client.ts';
+
+export interface RestoreOptions {
+  readonly source: RestoreSource;
+  /** @default `K8SOP_RAFT_DATA_DIR` */
+  readonly dataDir: string | undefined;
+  /** If these are given, the replica must have them. */
+  readonly clusterName: string | undefined;
+  readonly namespace: string | undefined;
+  readonly acceptDataLoss: boolean;
+  /** How long to wait for pods that are starting or stopping. */
+  readonly waitMs: number;
+  readonly json: boolean;
+}
+
+const pollMs = 500;
+
+/** @returns 0 once the next generation has the state; 1 without a confirmation. @throws the reason for any other outcome. */
+export async function restoreCommand(
+  options: RestoreOptions,
+  { stdin }: RaftCommandStreams,
+  output: RaftCommandOutput,
+): Promise<number> {
+  const { source, acceptDataLoss } = options;
+  const dataDir = dataDirectoryOf(options.dataDir, 'pass it as --data-dir');
+  const backup = source === 'backup' && acceptDataLoss ? stdin : undefined;
+  if (backup?.isTTY)
+    throw new Error('the input is a terminal; pass the file with <, and -i without -t to kubectl exec');
+  const plan = await awaitPlan(dataDir, options, output);
+  const { clusterName, verdict, loss } = plan;
+  if (verdict.type === 'pending' || verdict.type === 'rejected') throw new Error(`nothing was changed: ${verdict.why}`);
+  if (options.json) output.out(`${JSON.stringify({ type: 'planned', why: verdict.why, loss })}\n`);
+  else output.out(`cluster ${clusterName}: ${verdict.why}\n${loss}\n${consequences}\n`);
+  if (!acceptDataLoss) {
+    output.err('k8sop-raft: nothing was changed; run it again with --accept-data-loss to confirm\n');
+    return 1;
+  }
+  const result = (await json(await askReplica(dataDir, `/restore/${source}`, backup))) as RestoreResult;
+  const text = `cluster ${clusterName}: generation ${result.generation} has the state, and the other replicas join it automatically\nthe former files are in ${result.kept}\n`;
+  output.out(options.json ? `${JSON.stringify({ type: 'restored', ...result })}\n` : text);
+  return 0;
+}
+
+const consequences =
+  'Kubernetes objects are not touched, so they can be ahead of the map. Former files are quarantined (corrupt-<n>), not deleted.';
+
+/** Waits only for a command that is confirmed. */
+async function awaitPlan(dataDir: string, options: RestoreOptions, output: RaftCommandOutput): Promise<RestorePlan> {
+  const limitMs = systemClock.nowMs() + (options.acceptDataLoss ? options.waitMs : 0);
+  for (let reported = ''; ; await setTimeout(pollMs)) {
+    const plan = (await json(await askReplica(dataDir, `/plan/${options.source}`))) as RestorePlan;
+    assertSameCluster(plan, options);
+    const { type, why } = plan.verdict;
+    if (type !== 'pending' || systemClock.nowMs() >= limitMs) return plan;
+    if (why !== reported) output.err(`k8sop-raft: waiting: ${why}\n`);
+    reported = why;
+  }
+}
+
+function assertSameCluster(plan: RestorePlan, options: RestoreOptions): void {
+  const { clusterName = plan.clusterName, namespace = plan.namespace } = options;
+  if (clusterName === plan.clusterName && namespace === plan.namespace) return;
+  throw new Error(
+    `this replica belongs to cluster ${plan.namespace}/${plan.clusterName}, and not to ${namespace}/${clusterName}; run the command in a pod of that cluster`,
+  );
+}

@@ -1,0 +1,95 @@
+/** The snapshot of the replicated map, as a stream: for each key in order, `length u32, key, length u32, value`. */
+import { maxEntryBytes, RaftError } from '@k8sop/raft-core';
+
+const chunkBytes = 256 * 1024;
+/** No key is so long that its length begins with this byte, which marks the snapshot of a later version. */
+const laterMark = 0xff;
+
+/** The bytes arrived whole, and this version of the map did not write them. */
+export class UnreadableMap extends RaftError {}
+
+/** Keys in order, so that equal states have equal snapshots. */
+export async function* imageOf(map: ReadonlyMap<string, Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+  let parts: Uint8Array[] = [];
+  let sizeBytes = 0;
+  for (const key of [...map.keys()].sort()) {
+    for (const part of [Buffer.from(key), map.get(key) as Uint8Array]) {
+      const length = new Uint8Array(4);
+      new DataView(length.buffer).setUint32(0, part.byteLength);
+      parts.push(length, part);
+      sizeBytes += 4 + part.byteLength;
+    }
+    if (sizeBytes >= chunkBytes) {
+      yield Buffer.concat(parts);
+      parts = [];
+      sizeBytes = 0;
+    }
+  }
+  if (parts.length > 0) yield Buffer.concat(parts);
+}
+
+/**
+ * Calls `found` for each entry, with a value that the callee may keep. It holds one chunk at a time.
+ * @throws `RAFT_INVALID_INPUT`, `STORAGE_FORMAT_NEWER`, the signal's reason.
+ */
+export async function readImage(
+  image: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+  found: (key: string, value: Uint8Array) => void,
+): Promise<void> {
+  const parts = new PartAssembler();
+  let key: string | undefined;
+  let hasBegun = false;
+  for await (const chunk of image) {
+    signal.throwIfAborted();
+    if (!hasBegun && chunk[0] === laterMark) throw laterVersion('the image');
+    hasBegun ||= chunk.byteLength > 0;
+    for (const part of parts.completedBy(chunk)) {
+      if (key !== undefined) found(key, part);
+      key = key === undefined ? Buffer.from(part).toString() : undefined;
+    }
+  }
+  if (key !== undefined || !parts.isBetweenParts) throw malformedImage();
+}
+
+export function laterVersion(what: string): RaftError {
+  const problem = `replicated map: ${what} was written by a later version: run that version on this node, too`;
+  return new UnreadableMap('STORAGE_FORMAT_NEWER', problem);
+}
+
+/** Assembles length-prefixed parts from chunks of any size, and copies each byte once. */
+class PartAssembler {
+  readonly #length = Buffer.alloc(4);
+  /** The length or the part that the next bytes belong to. */
+  #target: Uint8Array = this.#length;
+  #filledBytes = 0;
+
+  get isBetweenParts(): boolean {
+    return this.#target === this.#length && this.#filledBytes === 0;
+  }
+
+  *completedBy(chunk: Uint8Array): Generator<Uint8Array, void, undefined> {
+    for (let at = 0; ; ) {
+      const target = this.#target;
+      const bytes = chunk.subarray(at, at + target.byteLength - this.#filledBytes);
+      target.set(bytes, this.#filledBytes);
+      at += bytes.byteLength;
+      this.#filledBytes += bytes.byteLength;
+      if (this.#filledBytes < target.byteLength) return;
+      this.#filledBytes = 0;
+      this.#target = target === this.#length ? this.#emptyPart() : this.#length;
+      if (target !== this.#length) yield target;
+    }
+  }
+
+  /** Each key and each value arrived in one entry of the log. */
+  #emptyPart(): Uint8Array {
+    const sizeBytes = this.#length.readUInt32BE();
+    if (sizeBytes > maxEntryBytes) throw malformedImage();
+    return new Uint8Array(sizeBytes);
+  }
+}
+
+function malformedImage(): RaftError {
+  return new UnreadableMap('RAFT_INVALID_INPUT', 'the snapshot of the replicated map is malformed');
+}

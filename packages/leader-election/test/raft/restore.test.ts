@@ -1,0 +1,227 @@
+/** `k8sop-raft backup`, `inspect FILE`, `restore` and `recover --keep-state`, against running nodes. */
+import { chmod, cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { afterAll, beforeAll, describe, it, vi } from 'vitest';
+import { assertPrivateFolder } from '../../src/raft/restore/control-socket.ts';
+import { NodeGroup } from './node-group.ts';
+import { patience, RestorableCluster, runCommand } from './restorable-cluster.ts';
+
+const foreignBackup = join(import.meta.dirname, '../../../raft-level/test/golden/format-1.backup');
+const { signal } = new AbortController();
+let group: NodeGroup;
+
+beforeAll(async () => {
+  group = await NodeGroup.open(0);
+});
+afterAll(() => group[Symbol.asyncDispose]());
+
+async function clusterWith(size: number, state: Readonly<Record<string, string>>): Promise<RestorableCluster> {
+  const cluster = await RestorableCluster.start(group.client, size);
+  for (const [key, value] of Object.entries(state)) await cluster.put(key, value);
+  return cluster;
+}
+
+async function inspect(cluster: RestorableCluster, backup: Uint8Array, ...flags: string[]) {
+  const file = join(dirname(cluster.dataDir(0)), 'state.backup');
+  await writeFile(file, backup);
+  return await runCommand(['inspect', file, ...flags]);
+}
+
+describe.concurrent('k8sop-raft backup', { timeout: 180_000 }, () => {
+  it('streams from the leader, and names the leader on a follower', async ({ expect }) => {
+    await using cluster = await clusterWith(3, { a: '1', bc: '23' });
+    const { out } = await inspect(cluster, await cluster.backup());
+    expect(out).toMatch(/complete\ngeneration +1\n.*\nmap +2 keys with 6 B\n$/);
+    const leader = await cluster.leader();
+    expect(await runCommand(['backup', cluster.dataDir((leader + 1) % 3)])).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(new RegExp(`only the leader writes a backup; run the command in .*-${leader}\n`)),
+      stdout: Buffer.alloc(0),
+    });
+  });
+
+  it('reads a quarantined directory, so that a restore can be undone', async ({ expect }) => {
+    await using cluster = await clusterWith(1, { a: 'old' });
+    const old = await cluster.backup();
+    await cluster.put('a', 'new');
+    expect((await cluster.restore(0, old)).out).toContain(join(cluster.dataDir(0), 'corrupt-1'));
+    expect(await cluster.nextGrant()).toMatchObject({ generation: 2, state: { a: 'old' } });
+    const { stdout } = await runCommand(['backup', join(cluster.dataDir(0), 'corrupt-1')]);
+    await cluster.restore(0, stdout);
+    expect(await cluster.nextGrant()).toMatchObject({ generation: 3, state: { a: 'new' } });
+  });
+
+  it('reads the directory of a stopped replica, with the entries after its snapshot', async ({ expect }) => {
+    await using cluster = await clusterWith(1, { a: '1' });
+    await cluster.backup();
+    await cluster.put('a', '22');
+    await cluster.put('b', '');
+    await cluster.kill(0);
+    const { stdout } = await runCommand(['backup', cluster.dataDir(0)]);
+    expect(JSON.parse((await inspect(cluster, stdout, '--json')).out)).toMatchObject({ keys: 2, bytes: 4 });
+  });
+
+  it('trusts no socket in a folder that other users can enter', async ({ expect }) => {
+    const folder = join(group.directory, 'shared');
+    await mkdir(folder);
+    await chmod(folder, 0o777);
+    await expect(assertPrivateFolder(join(folder, 'socket'))).rejects.toThrow('is not a private folder');
+  });
+});
+
+describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
+  it('changes nothing for a truncated, corrupt, foreign, empty or oversized file', async ({ expect }) => {
+    await using cluster = await clusterWith(1, { a: '1' });
+    for (let key = 0; key < 20; key++) await cluster.put(`${key}`, Buffer.alloc(900_000));
+    const backup = await cluster.backup();
+    const flipped = Buffer.from(backup).fill(1, 300_000, 300_001);
+    const before = [await cluster.configMap.read(signal), await readdir(cluster.dataDir(0))];
+    const files = [
+      [backup.subarray(0, -1), 'it is truncated'],
+      [flipped, 'has a bad checksum'],
+      [Buffer.concat([backup, backup]), 'other data follows its end'],
+      [Buffer.alloc(5_000_000, 'text'), 'this is not a Raft backup'],
+      [await readFile(foreignBackup), 'this is not a backup of ctx.replicated'],
+    ] as const;
+    for (const [file, why] of files) {
+      expect(await cluster.restore(0, file)).toMatchObject({
+        code: 1,
+        err: expect.stringMatching(`nothing was changed: .*${why}`),
+      });
+      expect(await inspect(cluster, file)).toMatchObject({ code: 1, err: expect.stringContaining(why) });
+    }
+    expect((await cluster.restore(0, Buffer.alloc(0))).err).toContain('the input is empty');
+    cluster.memoryLimitBytes = 360 * 2 ** 20;
+    expect((await cluster.restore(0, backup)).err).toContain(
+      'the backup is too large: 21 keys with 17 MiB need 367 MiB of memory plus the caches, and the limit is 360 MiB',
+    );
+    expect([await cluster.configMap.read(signal), await readdir(cluster.dataDir(0))]).toEqual(before);
+  });
+
+  it('only says which writes are lost until it is confirmed', async ({ expect }) => {
+    await using cluster = await clusterWith(1, { a: '1' });
+    expect(await cluster.restore(0, await cluster.backup(), [])).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('Every write after the backup is lost.'),
+      err: expect.stringContaining('run it again with --accept-data-loss'),
+    });
+    expect(await cluster.record()).toMatchObject({ generation: 1 });
+  });
+
+  it('rejects a second restore during an upload, and forgets an upload that was interrupted', async ({ expect }) => {
+    await using cluster = await clusterWith(1, { a: '1' });
+    const backup = await cluster.backup();
+    const staged = async () => (await readdir(cluster.dataDir(0))).filter((name) => name.startsWith('next-'));
+    const upload = new PassThrough();
+    upload.write(backup.subarray(0, 40));
+    const first = cluster.restore(0, upload);
+    await expect.poll(staged).toHaveLength(1);
+    expect((await cluster.restore(0, backup)).err).toContain('another restore is in progress');
+    upload.destroy(new Error('kubectl was killed'));
+    expect(await first).toMatchObject({ code: 1 });
+    await vi.waitFor(async () => expect(await cluster.restore(0, backup)).toMatchObject({ code: 0 }), patience);
+    expect(await staged()).toEqual([]);
+  });
+
+  it('rejects a restore and a recovery beside three voters', async ({ expect }) => {
+    await using cluster = await clusterWith(3, { a: '1' });
+    expect((await cluster.restore(0, await cluster.backup())).err).toContain('scale it to one replica');
+    expect((await cluster.restore(0)).err).toContain('nothing was changed: the majority is not lost');
+  });
+
+  it("gives a new installation a generation after the backup's", async ({ expect }) => {
+    await using source = await clusterWith(1, { a: '1' });
+    await source.restore(0, await source.backup());
+    await source.nextGrant();
+    await using target = await clusterWith(1, {});
+    const { clusterId } = await target.record();
+    await target.restore(0, await source.backup());
+    expect(await target.nextGrant()).toMatchObject({ generation: 3, state: { a: '1' } });
+    expect(await target.record()).toMatchObject({ clusterId, generation: 3 });
+  });
+
+  it('lets one of two concurrent restores win after all disks are lost', async ({ expect }) => {
+    await using cluster = await clusterWith(3, { a: '1' });
+    const backup = await cluster.backup();
+    await cluster.loseDisks(0, 1, 2);
+    expect(await cluster.logged('the majority is lost')).toContain('k8sop-raft restore with a backup');
+    expect((await cluster.restore(0)).err).toContain('no running replica has the state of generation 1');
+    const results = await Promise.all([0, 1].map((ordinal) => cluster.restore(ordinal, backup)));
+    expect(results.map(({ code }) => code).sort()).toEqual([0, 1]);
+    await cluster.record(({ generation, voters }) => generation === 2 && voters.length === 3);
+    expect(await cluster.nextGrant()).toMatchObject({ generation: 2, state: { a: '1' } });
+  });
+});
+
+describe.concurrent('k8sop-raft recover --keep-state', { timeout: 180_000 }, () => {
+  it('is the way out that the log of a lost majority gives, and says which writes can be lost', async ({ expect }) => {
+    await using cluster = await clusterWith(3, { a: '1' });
+    await cluster.loseDisks(0, 1);
+    expect(await cluster.logged('the majority is lost')).toMatch(
+      /keep the state of replica 2.*recover .* --keep-state"/,
+    );
+    expect((await cluster.restore(0)).err).toContain(
+      'this replica lacks the state of generation 1; run the command in replica 2',
+    );
+    expect((await cluster.restore(2, undefined, ['other'])).err).toContain('and not to default/other');
+    expect(await cluster.restore(2, undefined, [cluster.name, '--namespace', 'default'])).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('Writes that only other disks had are lost'),
+    });
+    expect(await cluster.record()).toMatchObject({ generation: 1 });
+  });
+
+  it('does not take silence for a lost majority', async ({ expect }) => {
+    await using cluster = await clusterWith(3, { a: '1' });
+    await cluster.kill(0, 1);
+    await cluster.logged('raft: no leader');
+    const { err } = await cluster.restore(2, undefined, ['--accept-data-loss', '--wait', '100ms']);
+    expect(err).toContain('nothing was changed: the majority is not proven to be lost');
+  });
+
+  it('rejects a survivor that lacks committed writes, and names the better one', async ({ expect }) => {
+    await using cluster = await clusterWith(5, { a: '1' });
+    await cluster.kill(3);
+    await cluster.put('b', '2');
+    await cluster.loseDisks(0, 1, 2);
+    await cluster.start(3);
+    await cluster.logged('the majority is lost');
+    expect((await cluster.restore(3)).err).toContain(
+      'lacks committed writes that another has; run the command in replica 4',
+    );
+    expect(await cluster.restore(4)).toMatchObject({ code: 0 });
+    await cluster.record(({ generation, voters }) => generation === 2 && voters.length === 5);
+    expect(await cluster.nextGrant()).toMatchObject({ state: { a: '1', b: '2' } });
+  });
+
+  // Invariant `growing-tokens`.
+  it.for(['intact', 'outdated'])(
+    'keeps a majority of old disks from taking back a ConfigMap that was %s',
+    async (fate, { expect }) => {
+      await using cluster = await clusterWith(3, { a: '1' });
+      const first = await cluster.record();
+      const copyOf = (ordinal: number): string => `${cluster.dataDir(ordinal)}-copy`;
+      await cluster.kill(0, 1);
+      for (const ordinal of [0, 1]) await cp(cluster.dataDir(ordinal), copyOf(ordinal), { recursive: true });
+      await cluster.loseDisks(0, 1);
+      await cluster.restore(2);
+      const recovered = await cluster.record(({ generation, voters }) => generation === 2 && voters.length === 3);
+      await vi.waitUntil(async () => {
+        const stored = await cluster.configMap.read(signal);
+        return stored && (await cluster.configMap.swap(stored, fate === 'intact' ? recovered : first, signal));
+      }, patience);
+      await cluster.record(({ generation }) => generation === 2);
+
+      await cluster.kill(0, 1, 2);
+      for (const ordinal of [0, 1]) {
+        await rm(cluster.dataDir(ordinal), { recursive: true });
+        await cp(copyOf(ordinal), cluster.dataDir(ordinal), { recursive: true });
+      }
+      await cluster.start(0, 1);
+      await cluster.logged('no earlier generation replaces a restored one');
+      expect(await cluster.record()).toMatchObject({ generation: 2, restored: true });
+      await expect(cluster.backup()).rejects.toThrow('this leader has stopped writing');
+    },
+  );
+});
