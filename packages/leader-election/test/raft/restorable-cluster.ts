@@ -67,7 +67,7 @@ export class RestorableCluster implements AsyncDisposable {
     const directory = await mkdtemp(join(tmpdir(), 'k8sop-restore-'));
     const cluster = new RestorableCluster(client, directory, await freePorts(size));
     await cluster.start(...Array.from({ length: size }, (_, ordinal) => ordinal));
-    await cluster.record(({ voters }) => voters.length === size);
+    await cluster.formed(1, size);
     return cluster;
   }
 
@@ -81,7 +81,7 @@ export class RestorableCluster implements AsyncDisposable {
 
   /** As a crash: the replica transfers nothing, and none of its later steps runs. */
   async kill(...ordinals: readonly number[]): Promise<void> {
-    const stops = ordinals.map((ordinal) => this.#running.get(ordinal)?.stop());
+    const stops = ordinals.flatMap((ordinal) => this.#running.get(ordinal)?.stop() ?? []);
     for (const ordinal of ordinals) this.#running.delete(ordinal);
     await Promise.all(stops);
   }
@@ -127,6 +127,20 @@ export class RestorableCluster implements AsyncDisposable {
       .catch((cause: unknown) => {
         throw new Error(`the ConfigMap did not get there. The log:\n${this.lines.slice(-20).join('\n')}`, { cause });
       });
+  }
+
+  /** The membership ConfigMap, once that generation has that many voters. */
+  formed(generation: number, voters: number): Promise<MembershipRecord> {
+    return this.record((found) => found.generation === generation && found.voters.length === voters);
+  }
+
+  /** As a person who edits the ConfigMap, or a restore of etcd. */
+  async overwrite(record: MembershipRecord): Promise<void> {
+    const signal = AbortSignal.timeout(patience.timeout);
+    await vi.waitUntil(async () => {
+      const stored = await this.configMap.read(signal);
+      return stored && (await this.configMap.swap(stored, record, signal));
+    }, patience);
   }
 
   async logged(excerpt: string): Promise<string> {

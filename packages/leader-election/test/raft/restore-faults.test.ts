@@ -5,6 +5,7 @@ import { inspectDataDirectory } from '@k8sop/raft-level';
 import { StatusError } from '@k8sop/runtime';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, it } from 'vitest';
+import { tokenOf } from '../../src/lease-gate.ts';
 import { NodeGroup } from './node-group.ts';
 import { type Interceptor, RestorableCluster } from './restorable-cluster.ts';
 
@@ -90,7 +91,7 @@ async function uuidsIn(directory: string): Promise<unknown[]> {
   return reports.map(({ slots }) => slots.find((slot) => slot !== undefined)?.identity.uuid);
 }
 
-/** Runs the command under the faults, and starts the replica again if it has crashed. @returns whether it reported success. */
+/** Runs the command under the faults, and starts the replica again if it has crashed. @returns whether it reported success, unless it could not know. */
 async function runUnder(
   cluster: RestorableCluster,
   faults: Faults,
@@ -106,7 +107,9 @@ async function runUnder(
     await cluster.start(ordinal);
   }
   const { code, err } = await command;
-  return code === 0 ? true : err.includes('nothing was changed') ? false : undefined;
+  if (code === 0 || err.includes('nothing was changed')) return code === 0;
+  if (faults.crash !== 'never' && err.includes('repeating the command is safe')) return undefined;
+  throw new Error(`the command did not say what happened: ${err}`);
 }
 
 let group: NodeGroup;
@@ -133,11 +136,10 @@ describe.concurrent('whatever fails', { timeout: 180_000 }, () => {
     expect([undefined, generation === 2]).toContain(reported);
     expect(await cluster.restore(0, backup)).toMatchObject({ code: 0 });
     expect(await cluster.nextGrant()).toMatchObject({ generation: generation + 1 });
-    const wanted = cluster.grants.map((grant) =>
-      grant.generation === 1 ? { a: 'saved', b: 'later' } : { a: 'saved' },
-    );
-    expect(cluster.grants.map(({ state }) => state)).toEqual(wanted);
-    expect(cluster.grants).toEqual(cluster.grants.toSorted((a, b) => a.generation - b.generation || a.term - b.term));
+    const states = [undefined, { a: 'saved', b: 'later' }, { a: 'saved' }, { a: 'saved' }];
+    expect(cluster.grants.map(({ state }) => state)).toEqual(cluster.grants.map((grant) => states[grant.generation]));
+    const tokens = cluster.grants.map(tokenOf);
+    expect(tokens).toEqual(tokens.toSorted());
     await cluster.kill(0);
     expect(await uuidsIn(cluster.dataDir(0))).toContain(founder.uuid);
   });
@@ -154,8 +156,7 @@ describe.concurrent('whatever fails', { timeout: 180_000 }, () => {
 
     const repeated = await cluster.restore(2);
     expect([undefined, repeated.code !== 0], repeated.err).toContain(reported);
-    const record = await cluster.record((found) => found.generation > 1 && found.voters.length === 3);
-    expect(record).toMatchObject({ generation: 2, restored: true, founder: { id: 3 } });
+    expect(await cluster.formed(2, 3)).toMatchObject({ restored: true, founder: { id: 3 } });
     await cluster.nextGrant();
     for (const grant of cluster.grants) expect(grant).toMatchObject({ generation: 2, state: { a: 'kept' } });
     await cluster.kill(2);

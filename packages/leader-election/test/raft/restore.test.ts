@@ -148,8 +148,8 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
     expect(await cluster.logged('the majority is lost')).toContain('k8sop-raft restore with a backup');
     expect((await cluster.restore(0)).err).toContain('no running replica has the state of generation 1');
     const results = await Promise.all([0, 1].map((ordinal) => cluster.restore(ordinal, backup)));
-    expect(results.map(({ code }) => code).sort()).toEqual([0, 1]);
-    await cluster.record(({ generation, voters }) => generation === 2 && voters.length === 3);
+    expect(new Set(results.map(({ code }) => code))).toEqual(new Set([0, 1]));
+    await cluster.formed(2, 3);
     expect(await cluster.nextGrant()).toMatchObject({ generation: 2, state: { a: '1' } });
   });
 });
@@ -191,12 +191,12 @@ describe.concurrent('k8sop-raft recover --keep-state', { timeout: 180_000 }, () 
       'lacks committed writes that another has; run the command in replica 4',
     );
     expect(await cluster.restore(4)).toMatchObject({ code: 0 });
-    await cluster.record(({ generation, voters }) => generation === 2 && voters.length === 5);
+    await cluster.formed(2, 5);
     expect(await cluster.nextGrant()).toMatchObject({ state: { a: '1', b: '2' } });
   });
 
   // Invariant `growing-tokens`.
-  it.for(['intact', 'outdated'])(
+  it.for(['intact', 'outdated'] as const)(
     'keeps a majority of old disks from taking back a ConfigMap that was %s',
     async (fate, { expect }) => {
       await using cluster = await clusterWith(3, { a: '1' });
@@ -206,11 +206,8 @@ describe.concurrent('k8sop-raft recover --keep-state', { timeout: 180_000 }, () 
       for (const ordinal of [0, 1]) await cp(cluster.dataDir(ordinal), copyOf(ordinal), { recursive: true });
       await cluster.loseDisks(0, 1);
       await cluster.restore(2);
-      const recovered = await cluster.record(({ generation, voters }) => generation === 2 && voters.length === 3);
-      await vi.waitUntil(async () => {
-        const stored = await cluster.configMap.read(signal);
-        return stored && (await cluster.configMap.swap(stored, fate === 'intact' ? recovered : first, signal));
-      }, patience);
+      const recovered = await cluster.formed(2, 3);
+      await cluster.overwrite({ intact: recovered, outdated: first }[fate]);
       await cluster.record(({ generation }) => generation === 2);
 
       await cluster.kill(0, 1, 2);

@@ -324,14 +324,13 @@ describe('a replica with an empty disk, whose ConfigMap names three voters', () 
   );
 
   it.each([
-    { confirmation: 'that has not expired', forMs: 60_000, generation: 2 },
-    { confirmation: 'of an earlier release, without an expiry', forMs: undefined, generation: 2 },
-    { confirmation: 'that has expired', forMs: -1, generation: undefined },
-  ])('bootstraps generation $generation with a confirmation $confirmation', async ({ forMs, generation }) => {
-    await using newcomer = await started(['', 'old'], ({ clock, configMap }) => {
-      const expiry = forMs === undefined ? {} : { abandonUntil: new Date(clock.wallMs() + forMs).toISOString() };
-      return configMap.swap({ resourceVersion: '1' }, { ...record, abandon: 1, ...expiry }, signal);
-    });
+    { confirmation: 'that has not expired', expiry: { abandonUntil: '2999-01-01T00:00:00Z' }, generation: 2 },
+    { confirmation: 'of an earlier release, without an expiry', expiry: {}, generation: 2 },
+    { confirmation: 'that has expired', expiry: { abandonUntil: '1970-01-01T00:00:00Z' }, generation: undefined },
+  ])('bootstraps generation $generation with a confirmation $confirmation', async ({ expiry, generation }) => {
+    await using newcomer = await started(['', 'old'], ({ configMap }) =>
+      configMap.swap({ resourceVersion: '1' }, { ...record, abandon: 1, ...expiry }, signal),
+    );
     expect(newcomer.bootstrapped?.generation).toBe(generation);
   });
 
