@@ -1,7 +1,8 @@
 /** The snapshot of the replicated map, as a stream: for each key in order, `length u32, key, length u32, value`. */
 import { maxEntryBytes, RaftError } from '@k8sop/raft-core';
 
-const chunkBytes = 256 * 1024;
+/** With small chunks, the log would outgrow the snapshot that is being written. With many parts, a chunk would delay heartbeats. */
+const maxChunk = { bytes: 2 * 1024 * 1024, parts: 16_384 };
 /** No key is so long that its length begins with this byte, which marks the snapshot of a later version. */
 const laterMark = 0xff;
 
@@ -19,7 +20,7 @@ export async function* imageOf(map: ReadonlyMap<string, Uint8Array>): AsyncGener
       parts.push(length, part);
       sizeBytes += 4 + part.byteLength;
     }
-    if (sizeBytes >= chunkBytes) {
+    if (sizeBytes >= maxChunk.bytes || parts.length >= maxChunk.parts) {
       yield Buffer.concat(parts);
       parts = [];
       sizeBytes = 0;
