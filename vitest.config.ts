@@ -1,18 +1,23 @@
 import { defineConfig } from 'vitest/config';
 import { selectedKubernetes } from './e2e/harness/kubernetes-version.ts';
-import { shortSetOn, shortSetVersion } from './e2e/kubernetes-versions/suites.ts';
+import { repeatedInCi, shortSetOn, shortSetVersion } from './e2e/kubernetes-versions/suites.ts';
+import { ModelsFirst } from './scripts/models-first.ts';
 import { fromSources, isolatedPackages, sharedWorkers, testOptions } from './vitest.shared.ts';
 
 /** `npm test`. It builds nothing, so these files use only sources. Each file that no tier lists is an integration test. */
 const fast = [
-  'packages/*/src/**/*.test.ts',
-  'packages/{apiserver,builders,raft-core}/test/**/*.test.ts',
+  'packages/*/src/**/!(*.stress).test.ts',
+  'packages/{apiserver,builders,raft-core}/test/**/!(*.stress).test.ts',
+  'packages/runtime/test/consistent-writer.test.ts',
+  'packages/operator/test/children/adoption.test.ts',
   'packages/raft-level/test/conformance.test.ts',
   'packages/k8sop/test/guide-names.test.ts',
   'apps/webapp-operator/test/*.test.ts',
 ];
 /** Real processes, Kubernetes binaries, installations and long waits. */
 const e2e = ['e2e/test/**/*.test.ts', 'e2e/models/**/*.e2e.test.ts', '{packages,apps}/*/{src,test}/**/*.e2e.test.ts'];
+/** `npm run test:repeats`: end-to-end tests whose subject CI already covers in another way. */
+const repeats = ['e2e/test/raft/tls.test.ts', 'packages/k8sop/test/git-install.e2e.test.ts'];
 /** Comparisons with recordings of real servers, which are not in the repository. */
 const conformance = ['packages/*/{src,test}/**/*.conformance.test.ts'];
 const isolated = isolatedPackages.map((name) => `packages/${name}/test/**/*.test.ts`);
@@ -20,6 +25,7 @@ const installed = '**/node_modules/**';
 const elsewhere = [...e2e, ...conformance, installed];
 const globalSetup = ['e2e/harness/shared-control-plane.ts'];
 const older = selectedKubernetes() ?? shortSetVersion;
+const onOlderVersion = { env: { K8SOP_TEST_KUBERNETES: older }, globalSetup, ...sharedWorkers };
 
 export default defineConfig({
   ...fromSources,
@@ -42,19 +48,16 @@ export default defineConfig({
       { extends: true, test: { name: 'conformance', include: conformance, exclude: [installed], ...sharedWorkers } },
       { extends: true, test: { name: 'starts', include: ['e2e/starts/*.test.ts'], fileParallelism: false } },
       { extends: true, test: { name: 'sizes', include: ['e2e/sizes/*.test.ts'] } },
-      { extends: true, test: { name: 'e2e', include: e2e, exclude: [installed], globalSetup, ...sharedWorkers } },
       {
         extends: true,
-        test: {
-          name: 'e2e, short set',
-          include: shortSetOn(older),
-          env: { K8SOP_TEST_KUBERNETES: older },
-          globalSetup,
-          ...sharedWorkers,
-        },
+        test: { name: 'e2e', include: e2e, exclude: [...repeats, installed], globalSetup, ...sharedWorkers },
       },
+      { extends: true, test: { name: 'repeats', include: repeats } },
+      { extends: true, test: { name: 'e2e, older version', include: repeatedInCi, ...onOlderVersion } },
+      { extends: true, test: { name: 'short set', include: shortSetOn(older), ...onOlderVersion } },
     ],
     ...testOptions,
+    sequence: { sequencer: ModelsFirst },
     coverage: {
       provider: 'v8',
       include: ['packages/*/src/**/*.ts'],

@@ -14,8 +14,16 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.tier }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        tier:
+          - test
+          - test:integration
+          - test:e2e
     steps:
       - uses: actions/checkout@v7
         with:
@@ -24,7 +32,7 @@ jobs:
       - uses: ./.github/actions/set-up
       - name: Allow the namespaces in which tests run control planes and small disks
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: sh .ci/run
+      - run: sh .ci/run ${{ matrix.tier }}
 
   docs:
     runs-on: ubuntu-24.04

@@ -35,6 +35,7 @@ jobs:
           - mutants
           - test
           - test:integration
+          - test:repeats
           - test:sizes
           - test:starts
           - test:versions
@@ -49,6 +50,19 @@ jobs:
       - name: Draw a seed for the property tests and models
         run: echo "K8SOP_TEST_SEED=$((RANDOM * 32768 + RANDOM))" | tee -a "$GITHUB_ENV"
       - run: npm run ${{ matrix.script }}
+
+  chaos:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/set-up
+      # The network faults need root. A late write that its writer has logged is a known limit, so the report decides, and not the exit code.
+      - run: >
+          sudo env "PATH=$PATH" npm run --silent chaos -- --rounds 100 --json | tail -n 1 |
+          jq --exit-status --null-input 'input | debug | .failure == null and .overlaps == .flagged and .lostWrites == 0 and .clusters == 1'
 
   audit:
     name: audit the bundled libraries

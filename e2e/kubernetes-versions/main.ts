@@ -40,7 +40,7 @@ try {
 function suitesOn(version: string): Suite[] {
   const sim = [process.execPath, '--conditions=@k8sop/source', 'scripts/sim.ts'];
   return [
-    { version, name: 'short', command: ['vitest', 'run', '--project=e2e, short set'] },
+    { version, name: 'short', command: ['vitest', 'run', '--project=short set'] },
     ...batchesOn(version).map((batch) => {
       const [name = '', ...flags] = batch.split(' ');
       return { version, name, command: [...sim, name, ...flags] };

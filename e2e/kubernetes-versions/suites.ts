@@ -4,8 +4,11 @@ import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
 /** conda-forge has no 1.26, the oldest supported version, so 1.25 stands in for it. */
 export const versions = ['1.25.3', '1.29.4', '1.30.3', '1.31.4', '1.32.3', '1.33.4', '1.34.3'] as const;
 
-/** `npm run test:e2e` runs the short set on the oldest version that supports every feature. */
+/** The oldest version that supports every feature. */
 export const shortSetVersion = '1.30.3';
+
+/** `npm run test:e2e` repeats these files of the short set on that version, because their results depend most on the version. */
+export const repeatedInCi: string[] = ['e2e/test/server-dependent-writes.test.ts', 'e2e/test/canonical-forms.test.ts'];
 
 interface Range {
   readonly from?: `1.${number}`;

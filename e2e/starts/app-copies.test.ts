@@ -77,6 +77,17 @@ describe('a copy of an app', { timeout }, () => {
   });
 });
 
+it.each(apps.filter((app) => app !== 'postgres-operator'))(
+  'k8sop new --sample %s writes a project that passes its tests',
+  { timeout },
+  async (sample) => {
+    const folder = join(scratch.folder, `my-${sample}`);
+    await mustRun(await installCopy('webapp-operator'), 'node_modules/.bin/k8sop', 'new', folder, '--sample', sample);
+    await mustRun(folder, 'npm', 'install');
+    expect(await mustRun(folder, 'npm', 'test')).toMatch(/Tests.*\d passed/);
+  },
+);
+
 it('k8sop new --sample postgres-operator writes a project that passes its tests, and runs on its stand-in', {
   timeout,
 }, async () => {

@@ -13,7 +13,7 @@
  * The blocks run on the built packages, or on their sources if this program runs with `--conditions=@k8sop/source`.
  * Exit 0 when all hold, 1 with one line per problem. Writes only below ignored `.docs/` folders, which it removes.
  */
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { nodeArguments } from '../../e2e/harness/package-sources.ts';
@@ -55,7 +55,7 @@ for (const file of files) {
 checkFigures();
 try {
   if (snippets.length > 0) typecheck();
-  for (const snippet of snippets) if (snippet.run) execute(snippet);
+  await executeAll(snippets.filter(({ run }) => run));
 } finally {
   for (const home of new Set([homeOfRootBlocks, ...snippets.map((snippet) => snippet.home)])) {
     rmSync(join(root, home, '.docs'), { recursive: true, force: true });
@@ -131,15 +131,24 @@ function collectProblems(command: string, args: readonly string[]): void {
   }
 }
 
-function execute({ at, path }: Snippet): void {
-  const run = spawnSync(process.execPath, [...nodeArguments, path], {
-    cwd: root,
-    env: { ...process.env, NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/compile') }, // shared with the tests
-    encoding: 'utf8',
-    timeout: runLimitMs,
-  });
-  if (run.status !== 0) problems.push(`${at}: does not run: ${(run.stderr || String(run.error)).trim()}`);
-  else if (run.stderr.includes('[K8SOP_')) console.error(`${at}: warns: ${run.stderr.trim()}`);
+/** Runs two blocks concurrently. Blocks that listen on fixed ports therefore need different ones. */
+async function executeAll(runnable: readonly Snippet[]): Promise<void> {
+  const queue = runnable.values();
+  const work = async (): Promise<void> => {
+    for (const snippet of queue) await execute(snippet);
+  };
+  await Promise.all([work(), work()]);
+}
+
+async function execute({ at, path }: Snippet): Promise<void> {
+  const env = { ...process.env, NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/compile') }; // shared with the tests
+  const { promise, resolve: end } = Promise.withResolvers<{ error: Error | null; stderr: string }>();
+  execFile(process.execPath, [...nodeArguments, path], { cwd: root, env, timeout: runLimitMs }, (error, _, stderr) =>
+    end({ error, stderr }),
+  );
+  const { error, stderr } = await promise;
+  if (error !== null) problems.push(`${at}: does not run: ${(stderr || String(error)).trim()}`);
+  else if (stderr.includes('[K8SOP_')) console.error(`${at}: warns: ${stderr.trim()}`);
 }
 
 function checkFigures(): void {

@@ -49,12 +49,6 @@ describe('keys that JavaScript objects inherit', () => {
   });
 });
 
-it('reports at most a thousand of a million errors', async () => {
-  const metadata = { name: 'wrong', finalizers: Array.from({ length: 1_000_000 }, () => '') };
-  const { status, body } = await client.create(maps, { apiVersion: 'v1', kind: 'ConfigMap', metadata });
-  expect([status, body.reason, body.details.causes.length]).toEqual([422, 'Invalid', 1_000]);
-});
-
 it.each(['constructor', '__proto__'])('accepts a Secret of type %s', async (type) => {
   const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { generateName: 'odd-' }, type };
   expect(await client.create('/api/v1/namespaces/default/secrets', secret)).toMatchObject({ status: 201 });

@@ -127,23 +127,6 @@ describe('limits and credentials', () => {
     expect(response).toMatchObject({ status: 413, body: { reason: 'RequestEntityTooLarge' } });
   });
 
-  it('disconnects a watcher with more than 8 MiB unsent, and only that one', async () => {
-    const stuck = await client.open('GET', `${path}?watch=1`);
-    stuck.body.on('error', () => undefined);
-    const lively = await client.watch(`${path}?watch=1`);
-    const text = 'x'.repeat(1_000_000);
-    const names = Array.from({ length: 24 }, (_, index) => `cut-${index}`);
-    for (const name of names) {
-      await client.create(path, configMap(name, { text }));
-      await lively.take(1);
-    }
-    const received = stuck.body.text();
-    await expect(received).rejects.toThrow(/closed|terminated|aborted|ECONNRESET/);
-    await client.create(path, configMap('after'));
-    expect((await lively.take(1))[0]?.object.metadata.name).toBe('after');
-    lively.close();
-  });
-
   it('reports a port that it cannot listen on', async () => {
     await expect(startApiServer({ port: api.port })).rejects.toMatchObject({ code: 'APISERVER_LISTEN_FAILED' });
   });

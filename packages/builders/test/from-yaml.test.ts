@@ -1,50 +1,17 @@
 /** From YAML to code. The printed modules are in `gen/`, where the type checker sees them. */
 import { spawnSync } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { strict } from '../src/limits/strict.ts';
 import { captureWarnings } from './process-warnings.ts';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type KubeObject, manifests, type ManifestsInput, toYamlDocuments } from '@k8sop/builders';
-import type { KindWithCrd } from '@k8sop/builders/kinds';
+import { describe, expect, it } from 'vitest';
+import { type KubeObject, toYamlDocuments } from '@k8sop/builders';
 import { readDocuments } from '../src/bin/read-documents.ts';
 import { runManifests } from '../src/bin/run-manifests.ts';
 import { goldenPrograms } from './golden-programs.ts';
+import { yamlCommands } from './yaml-commands.ts';
 
-let directory = '';
-
-beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'from-yaml-'));
-});
-
-afterAll(() => rm(directory, { recursive: true }));
-
-async function run(command: 'import' | 'types', content: string | Uint8Array, ...flags: string[]) {
-  const file = join(directory, 'input.yaml');
-  await writeFile(file, content);
-  let [out, err] = ['', ''];
-  const output = { out: (text: string) => void (out += text), err: (text: string) => void (err += text) };
-  const code = await runManifests([command, ...flags, file], output);
-  return { code, out, err: err.replaceAll(file, 'input.yaml') };
-}
-
-/** The objects that a printed module exports. */
-async function objectsOf(module: string): Promise<readonly KubeObject[]> {
-  const file = join(directory, `printed-${performance.now()}.ts`);
-  const source = (entry: string): string => new URL(`../src/${entry}`, import.meta.url).href;
-  const absolute = module
-    .replace("'@k8sop/builders'", `'${source('index.ts')}'`)
-    .replace("'@k8sop/builders/kinds'", `'${source('kinds/index.ts')}'`);
-  await writeFile(file, absolute);
-  const exported = (await import(pathToFileURL(file).href)) as Readonly<
-    Record<string, ManifestsInput | KindWithCrd<unknown>>
-  >;
-  return Object.values(exported).flatMap((value) => manifests(isKind(value) ? value.crd() : value).objects);
-}
-
-const isKind = (value: unknown): value is KindWithCrd<unknown> => value instanceof Object && 'crd' in value;
+const { directory, run, objectsOf } = await yamlCommands();
 
 const byName = (a: KubeObject, b: KubeObject): number => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1);
 
@@ -579,83 +546,6 @@ describe('k8sop-manifests types', () => {
   it('rejects a misspelt scope', async () => {
     const { code, err } = await run('types', crdOf('Zone', { type: 'object' }, 'Namespace'));
     expect([code, err]).toEqual([1, expect.stringContaining('spec.scope: "Namespace" must be')]);
-  });
-});
-
-describe('large input', () => {
-  const head = 'apiVersion: example.com/v1\nkind: Thing\nmetadata: { name: a }\nspec:\n';
-  const lines = (count: number, line: (index: number) => string): string =>
-    Array.from({ length: count }, (_, index) => `  ${line(index)}\n`).join('');
-
-  async function specOf(text: string): Promise<Record<string, unknown>> {
-    const file = join(directory, 'large.yaml');
-    await writeFile(file, head + text);
-    const [object] = await readDocuments(file, () => {});
-    return Object(object).spec;
-  }
-
-  it.each([
-    ['9223372036854775807', '9223372036854776000'],
-    ['-9_007_199_254_740_993', '-9007199254740992'],
-    ['0x7fffffffffffffff', '9223372036854776000'],
-  ])('imports %s, and warns with its path that it is rounded', async (written, rounded) => {
-    const { code, err } = await run('import', `${head}  limits: [9007199254740992, 1e30, { max: ${written} }]`);
-    expect(code).toBe(0);
-    expect(err.match(/input.yaml.*(?=;)/g)).toEqual([
-      `input.yaml:5: spec.limits[2].max: ${written} exceeds 2^53 and is rounded to ${rounded}`,
-    ]);
-  });
-
-  it('resolves an alias to the latest anchor before it, also in merges', async () => {
-    const spec = await specOf(
-      '  a: &x { p: 1 }\n  b: &y { <<: *x, q: 2 }\n  c: &x { r: 3 }\n  d: { <<: [*x, *y], q: 4 }',
-    );
-    expect(spec['d']).toEqual({ p: 1, q: 4, r: 3 });
-  });
-
-  it('reads unindented lines in brackets, and keeps the quotes of a later block', async () => {
-    const spec = await specOf(`  a: ['b\nc', { d: "e\nf" }, 'g\nh'] # it's\n  i: |\n    'j\n    k\n  l: 'm\nn'\n`);
-    expect(spec).toEqual({ a: ['b c', { d: 'e f' }, 'g h'], i: "'j\nk\n", l: 'm n' });
-  });
-
-  // In quadratic time, each of these takes four minutes or more, which exceeds the test's timeout.
-  it.each([
-    ['aliases', '*a'],
-    ['strings with unindented lines', "'two\n  words'"],
-  ])('reads 30,000 %s', async (_, value) => {
-    const spec = await specOf(`  a: &a two words\n${lines(30_000, (index) => `k${index}: ${value}`)}`);
-    expect(Object.values(spec)).toEqual(Array(30_001).fill('two words'));
-  });
-
-  it.each(['ConfigMap', 'Secret'])('imports a %s with 8,000 keys in one call', async (kind) => {
-    const keys = ['__proto__', ...Array.from({ length: 7_999 }, (_, index) => `k${index}`)];
-    const data = Object.fromEntries(keys.map((key) => [key, 'dGV4dA==']));
-    const object = { apiVersion: 'v1', kind, metadata: { name: 'large' }, data };
-    const { out } = await run('import', JSON.stringify(object));
-    expect(out.match(/\.data\(/g)).toHaveLength(1);
-    expect(Object(await objectsOf(out))[0].data).toEqual(data);
-  });
-
-  it.each(['import', 'types'] as const)('%s rejects a file above 32 MiB', async (command) => {
-    const { code, err } = await run(command, new Uint8Array(32 * 2 ** 20 + 1));
-    expect([code, err]).toEqual([
-      1,
-      expect.stringContaining('input.yaml is larger than the limit of 32 MiB; split it'),
-    ]);
-  });
-
-  const doubling = (count: number): string =>
-    `  a0: &a0 []\n${lines(count, (at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}]`)}`;
-
-  it.each([
-    ['the limit of 200 times its values', doubling(40)],
-    ['aliases expand this document', doubling(1100)],
-    ['the limit of 100000000 characters', `  a: &a ${'x'.repeat(200_000)}\n  b: [${'*a,'.repeat(600)}]`],
-    ['*a is inside its own anchor', '  a: &a [*a]'],
-    ["the limit of Node's call stack", `  a: ${'['.repeat(9000)}${']'.repeat(9000)}`],
-  ])('fails in one line with "%s"', async (message, text) => {
-    const { code, err } = await run('import', head + text);
-    expect([code, ...err.trim().split('\n')]).toEqual([1, expect.stringContaining(message)]);
   });
 });
 

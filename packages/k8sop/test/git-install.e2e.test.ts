@@ -1,4 +1,4 @@
-/** An install from this repository's git URL, which builds the last commit. `e2e/starts` has the slower install with npm. */
+/** An install from this repository's git URL, which builds the last commit. `npm run test:repeats` runs it, and `e2e/starts` has the install with npm. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
