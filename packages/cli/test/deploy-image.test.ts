@@ -216,10 +216,23 @@ it('names the Containerfile before a build that fails', async () => {
 });
 
 describe('the check for secrets', () => {
+  it('names the ignore file that has an invalid pattern', async () => {
+    await install('docker');
+    await write({ '.env': '', '.dockerignore': '.env[' });
+    await expect(build()).rejects.toThrow(`${project}/.dockerignore has an invalid pattern`);
+  });
+
   it.each<[string, Record<string, string>]>([
     ['docker', { '.dockerignore': '.env*\n!.env.production' }],
     ['docker', { '.dockerignore': '*\n!.*' }],
     ['docker', { '.dockerignore': '# .env.production' }],
+    ['buildah', { '.dockerignore': '.env{,.production}' }],
+    ['docker', { '.dockerignore': '.env.production{1}' }],
+    ['docker', { '.dockerignore': '.env.@(production|local)' }],
+    ['docker', { '.dockerignore': '.env.(production|local)' }],
+    ['docker', { '.dockerignore': '.env.production+' }],
+    ['docker', { '.dockerignore': '.env.[!x]roduction' }],
+    ['docker', { '.dockerignore': '.ENV.production' }],
     ['docker', { '.dockerignore': '.env*', 'Containerfile.dockerignore': 'dist' }],
     ['podman', { '.dockerignore': '.env*', 'Containerfile.containerignore': 'dist' }],
     ['podman', { '.dockerignore': '.env*', '.containerignore': 'dist' }],
@@ -237,6 +250,8 @@ describe('the check for secrets', () => {
     { '.dockerignore': '!.env.production\n.env*' },
     { '.dockerignore': '.env*\n!.env.example', '.env.example': '' },
     { 'Containerfile.dockerignore': './.env.production' },
+    { '.dockerignore': '.env.[^x]ro?uction' },
+    { '.dockerignore': '.env.production\n.env(1)\n.env\\+', '.env(1)': '', '.env+': '' },
     { '.dockerignore': '**/.env*', 'src/package.json': '{}', 'src/.env': '' },
   ])('passes with %j', async (files) => {
     await install('docker');

@@ -1,6 +1,8 @@
 /** Reads the ignore files of a build as the engines do. */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, matchesGlob, posix } from 'node:path';
+import { dirname, join, posix } from 'node:path';
+import dockerignore from '@balena/dockerignore';
+import { CommandError } from '../../command-error.ts';
 
 export interface IgnoreFile {
   readonly file: string;
@@ -11,7 +13,7 @@ export interface IgnoreFile {
 export function ignoreFiles(containerfile: string, engine: string): readonly IgnoreFile[] {
   return pathsOf(containerfile, engine).map((file) => {
     const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
-    return { file, ignores: (path) => isIgnored(path, lines) };
+    return { file, ignores: (path) => isIgnored(path, lines, file) };
   });
 }
 
@@ -27,16 +29,25 @@ function pathsOf(containerfile: string, engine: string): readonly string[] {
   return own.length > 0 ? own : [join(dirname(containerfile), '.dockerignore')];
 }
 
-/** The last line that matches the path, or a folder above it, decides. An exception inside a folder exposes that folder. */
-function isIgnored(path: string, lines: readonly string[]): boolean {
-  // With a letter before each part, a glob also matches names that begin with a dot.
-  const lettered = (text: string): string => text.replaceAll(/(?<=^|\/)(?!\*\*(\/|$))/g, 'x');
-  const last = lines
-    .map((line) => line.trim())
-    .findLast((line) => {
-      const pattern = posix.join('.', line.replace(/^!\s*/, '')).replace(/\/$/, '');
-      const matches = [pattern, `${pattern}/**`].some((glob) => matchesGlob(lettered(path), lettered(glob)));
-      return matches || (line.startsWith('!') && pattern.startsWith(`${path}/`));
-    });
-  return last !== undefined && !last.startsWith('!');
+/** @throws CommandError `BUILD_FAILED` for a pattern that the engines reject too */
+function isIgnored(path: string, lines: readonly string[], file: string): boolean {
+  const rules = lines.map((line) => withLiterals(isExceptionInside(path, line) ? `!${path}` : line));
+  try {
+    return dockerignore.default({ ignorecase: false }).add(rules).ignores(path);
+  } catch (cause) {
+    if (!(cause instanceof SyntaxError)) throw cause;
+    const message = `${file} has an invalid pattern (${cause.message}); correct it, or escape its bracket as \\[`;
+    throw new CommandError('BUILD_FAILED', message, { cause });
+  }
+}
+
+/** An exception inside a folder exposes that folder. */
+function isExceptionInside(folder: string, line: string): boolean {
+  const pattern = line.trim();
+  return pattern.startsWith('!') && posix.join('.', pattern.slice(1).trim()).startsWith(`${folder}/`);
+}
+
+/** Docker matches these characters literally, and the library would read them as parts of a regular expression. */
+function withLiterals(line: string): string {
+  return line.replaceAll(/\\.|([+(){}|])/g, (match, special) => (special === undefined ? match : `\\${match}`));
 }
