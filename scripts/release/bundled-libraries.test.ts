@@ -22,6 +22,7 @@ it('lists each bundled version of a library once, as valid CycloneDX', async () 
   for (const { path, name, version, imports } of installed) {
     mkdirSync(join(folder, path), { recursive: true });
     writeFileSync(join(folder, path, 'package.json'), JSON.stringify({ name, version, license: '(MIT OR ISC)' }));
+    writeFileSync(join(folder, path, 'LICENSE'), `The license of ${name}.`);
     writeFileSync(join(folder, path, 'index.js'), imports.map((library) => `import '${library}';`).join('\n'));
   }
   const options = { absWorkingDir: folder, entryPoints: ['index.js'], bundle: true, write: false };
@@ -29,6 +30,9 @@ it('lists each bundled version of a library once, as valid CycloneDX', async () 
 
   writeBundledLibraries({ folder, metafile }, join(folder, 'dist'));
 
+  expect(readFileSync(join(folder, 'dist/THIRD-PARTY-LICENSES'), 'utf8')).toContain(
+    'b 1.0.0 ((MIT OR ISC))\n\nThe license of b.',
+  );
   const list = readFileSync(join(folder, 'dist/bundled.cdx.json'), 'utf8');
   expect(await new Validation.JsonStrictValidator(Spec.Version.v1dot6).validate(list)).toBeNull();
   expect(JSON.parse(list).components).toMatchObject([

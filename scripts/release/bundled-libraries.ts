@@ -1,6 +1,7 @@
 /** Discloses the libraries that esbuild put into a bundle, which a user's package manager cannot see. */
-import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { noticesOf } from './license-notices.ts';
 
 interface Package {
   readonly folder: string;
@@ -40,10 +41,9 @@ function readPackage(folder: string): Package {
   return { folder, name, version, license };
 }
 
-function licenseNotice({ folder, name, version, license }: Package): string {
-  const files = globSync('{LICEN[CS]E,licen[cs]e,NOTICE}*', { cwd: folder }).sort();
-  const texts = files.map((file) => readFileSync(join(folder, file), 'utf8').trim());
-  return [`${name} ${version} (${license})`, ...texts].join('\n\n');
+function licenseNotice(library: Package): string {
+  const { name, version, license } = library;
+  return [`${name} ${version} (${license})`, ...noticesOf(library)].join('\n\n');
 }
 
 /** The list has no timestamp and no serial number, so that equal builds write equal files. */
