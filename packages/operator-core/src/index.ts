@@ -9,6 +9,7 @@ export {
   type DeployedSpec,
   type ManagerSettings,
   type MetricsRegistry,
+  type PrometheusRegistry,
   partsOf,
   type ProbeOptions,
   type ProcessParts,

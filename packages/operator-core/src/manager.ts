@@ -24,6 +24,7 @@ import {
   keepParts,
   type ManagerSettings,
   type MetricsRegistry,
+  type PrometheusRegistry,
   type ProbeOptions,
   processCallsOf,
   type RunOptions,
@@ -93,6 +94,11 @@ export class Manager {
   /** The prom-client registry that `/metrics` serves, which may hold series of your own. @default a new one for each `run()` */
   metrics(registry: MetricsRegistry): Manager {
     return this.#with({ metrics: registry });
+  }
+
+  /** Like `.metrics()`, for a registry of `@prometheus-io/client` or of prom-client. @default a new one for each `run()` */
+  metricsRegistry(registry: PrometheusRegistry): Manager {
+    return this.metrics(registry as MetricsRegistry);
   }
 
   /**

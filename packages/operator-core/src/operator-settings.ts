@@ -34,6 +34,16 @@ export interface ProbeOptions {
 /** A prom-client `Registry`. */
 export type MetricsRegistry = PrometheusMetrics['registry'];
 
+/** The members that k8sop uses of a `Registry` of `@prometheus-io/client` or of prom-client. */
+export interface PrometheusRegistry {
+  readonly contentType: string;
+  metrics(): Promise<string>;
+  registerMetric(metric: never): void;
+  getSingleMetric(name: string): unknown;
+  getMetricsAsArray(): readonly { readonly name: string }[];
+  removeSingleMetric(name: string): void;
+}
+
 /** Settings of the process rather than of one controller. */
 export interface ProcessSettings {
   readonly probes?: ProbeOptions | false;

@@ -1,0 +1,36 @@
+/** The registries of both Prometheus clients. The type check shows that they need no cast. */
+import { Manager } from '@k8sop/operator';
+import { WebApp, webApps } from '@k8sop/operator-core/test-support';
+import { Counter, Registry } from '@prometheus-io/client';
+import { Registry as PromClientRegistry } from 'prom-client';
+import { expect, expectTypeOf, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
+
+const operator = webApps(async () => {});
+const shop = WebApp.manifest('shop', { spec: { image: 'shop:1', replicas: 1 } });
+
+it.each([
+  ['an operator', (registry: Registry) => operator.metricsRegistry(registry)],
+  ['a manager', (registry: Registry) => new Manager({ name: 'shop' }).add(operator).metricsRegistry(registry)],
+])("%s adds its series to the author's in a registry of @prometheus-io/client", async (_, withRegistry) => {
+  const registry = new Registry();
+  new Counter({ name: 'orders_total', help: 'Orders.', registers: [registry] }).inc(3);
+
+  await using t = await testOperator(withRegistry(registry));
+  await t.apply(shop);
+  await t.idle();
+
+  const text = await registry.metrics();
+  expect(text).toMatch(/^orders_total 3$/m);
+  expect(text).toMatch(/^controller_runtime_reconcile_total{.*} 1$/m);
+  expect(text).toMatch(/^controller_runtime_reconcile_time_seconds_bucket{le="\+Inf",.*} 1$/m);
+  expect(text).toMatch(/^process_resident_memory_bytes \d+$/m);
+});
+
+it('accepts a registry of prom-client too, which stays the parameter of .metrics()', async () => {
+  expectTypeOf<Parameters<typeof operator.metrics>>().toEqualTypeOf<[PromClientRegistry]>();
+  const registry = new PromClientRegistry();
+  await using t = await testOperator(operator.metricsRegistry(registry));
+  await t.idle();
+  expect(await registry.metrics()).toContain('k8sop_build_info');
+});
