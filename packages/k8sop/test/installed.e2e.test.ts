@@ -43,6 +43,13 @@ describe('the installed package k8sop', () => {
     expect(list).toContain('pkg:npm/undici@');
   });
 
+  it('has the notices of embedded code, and raft.proto', async () => {
+    const read = (file: string): Promise<string> =>
+      readFile(join(project.folder, 'node_modules/k8sop/dist', file), 'utf8');
+    expect(await read('THIRD-PARTY-LICENSES')).toContain('The LevelDB Authors');
+    expect(await read('raft.proto')).toContain('service RaftService');
+  });
+
   it('names its TypeScript sources in a stack trace only with --enable-source-maps', async () => {
     const script = `import { Deployment } from 'k8sop/builders';
       new Deployment('Not a name').toJSON();`;

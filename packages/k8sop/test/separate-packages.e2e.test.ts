@@ -245,6 +245,12 @@ describe('raft-core with its store and transport', { timeout: 300_000 }, () => {
     expect(installedIn(alone)).toEqual(packages);
   });
 
+  it('have raft.proto where the README of raft-grpc passes it to grpcurl', () => {
+    const readme = readFileSync(join(alone.folder, 'node_modules/@k8sop/raft-grpc/README.md'), 'utf8');
+    const path = String(/(?<=-import-path )\S+ -proto \S+/.exec(readme)).replace(' -proto ', '/');
+    expect(readFileSync(join(alone.folder, path), 'utf8')).toContain('service RaftService');
+  });
+
   it.each(packages)('run the first example in the README of %s', async (name) => {
     expect(await runExample(alone, examplesOf(alone, name)[0])).toMatchObject(passed);
   });
