@@ -3,7 +3,7 @@
  *
  * - a block after `<!-- file: PATH -->` equals that file, byte for byte;
  * - a `ts` block type-checks as a module of the package it stands in (the root's blocks: apps/webapp-operator), and passes
- *   `k8sop-manifests check --strict`. The blocks are one program, so an excerpt needs no `strict()` of its own;
+ *   `k8sop-manifests check --strict`. A block is an excerpt of a project, so it needs no `strict()` of its own;
  * - a `ts run` block also runs, and each `// => value` equals what its statement gave;
  * - a `ts nocheck REASON` block states why it is not checked;
  * - relative links and their anchors resolve.
@@ -109,13 +109,15 @@ function withAssertions(code: string): string {
 /** All blocks as one program, so that the packages are checked once. Each block resolves its imports from its own folder. */
 function typecheck(): void {
   const config = join(root, homeOfRootBlocks, '.docs', 'tsconfig.json');
+  const setup = join(dirname(config), 'setup.ts');
   mkdirSync(dirname(config), { recursive: true });
+  writeFileSync(setup, "import { strict } from 'k8sop';\nstrict();\n");
   writeFileSync(
     config,
     JSON.stringify({
       extends: join(root, 'tsconfig.base.json'),
       compilerOptions: { isolatedDeclarations: false },
-      files: snippets.map(({ path }) => join(root, path)),
+      files: [setup, ...snippets.map(({ path }) => join(root, path))],
     }),
   );
   collectProblems('tsc', ['-p', config, '--pretty', 'false']);
