@@ -8,7 +8,9 @@ const loneSurrogates = /\\\\|\\ud[89a-f][\da-f]{2}/g;
 /** JSON that YAML reads as the same value. */
 export function applyBody(object: object): string {
   const json = JSON.stringify(object).replace(unsafeCharacters, escaped);
-  return json.includes('\\ud') ? withoutLoneSurrogates(json) : json;
+  const wellFormed = json.includes('\\ud') ? withoutLoneSurrogates(json) : json;
+  // Until the first line ends, the server's YAML parser buffers each token, in case the whole object turns out to be a key.
+  return `{\n${wellFormed.slice(1)}`;
 }
 
 function escaped(character: string): string {
