@@ -117,6 +117,9 @@ export function predicateTypes(): void {
   // A built-in predicate keeps the type of the watched kind.
   operator.watches(Deployment, ({ object }) => [{ name: `${object.spec?.replicas}` }], { where: desiredStateChanged });
 
+  // An inline predicate gets the type of the watched kind.
+  operator.watches(Deployment, () => [], { where: new Predicate(({ object }) => object.spec?.replicas === 0) });
+
   // A kind without a type gets that of its predicate.
   const Route = { apiVersion: 'example.org/v1', kind: 'Route', plural: 'routes', namespaced: true };
   const attached = new Predicate<KubeObject & { spec: { parent: string } }>(({ object }) => object.spec.parent !== '');
