@@ -55,3 +55,17 @@ it("keeps a webhook's denial", () => {
   const denial = new StatusError('admission webhook "a" denied the request', { code: 422, reason: 'Invalid' });
   expect(explain({ a: false }, {}, leaf, denial)).toBe(denial);
 });
+
+it('keeps the rejection for a new empty entry of an atomic map, which no webhook drops', () => {
+  const type = { apiVersion: 'v1', kind: 'Pod' };
+  const entry = {
+    manager: 'us',
+    operation: 'Apply',
+    apiVersion: 'v1',
+    fieldsV1: { 'f:spec': { 'f:nodeSelector': {} } },
+  };
+  const desired = { ...type, metadata: { name: 'a' }, spec: { nodeSelector: { zone: 'a', worker: '' } } };
+  const live = { ...type, metadata: { name: 'a', managedFields: [entry] }, spec: { nodeSelector: { zone: 'a' } } };
+  const request = { desired, fieldManager: 'us' } as unknown as ApplyRequest<KubeObject>;
+  expect(explainDroppedZeros(rejection, request, live as KubeObject)).toBe(rejection);
+});

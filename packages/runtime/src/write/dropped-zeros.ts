@@ -4,6 +4,7 @@
  * changed. Such a rejection therefore stays a failure, but must not delete the object. Pure.
  */
 import { isObject } from '@k8sop/builders/internal';
+import { fieldType } from '@k8sop/builders/schema';
 import { isServerStatus, StatusError } from '../client/status-error.ts';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { isStoredAs } from './canonical-form.ts';
@@ -46,7 +47,7 @@ class RestoredZeros<T extends KubeObject> {
   ): JsonValue | undefined {
     if (applied === undefined) return stored;
     if (stored === undefined) {
-      if (!isZero(applied) || isStoredAs(this.#kind, path, applied, undefined)) return undefined;
+      if (!isZero(applied) || isStoredAs(this.#kind, path, applied, undefined) || this.#isInMap(path)) return undefined;
       this.fields.push(path.join('.'));
       return applied;
     }
@@ -57,6 +58,11 @@ class RestoredZeros<T extends KubeObject> {
       this.#restore(applied[name], stored[name], [...path, name]),
     ]);
     return { ...stored, ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)) } as JsonObject;
+  }
+
+  /** Go keeps each entry of a map, whatever its value. */
+  #isInMap(path: readonly string[]): boolean {
+    return [path, path.slice(0, -1)].some((steps) => fieldType(this.#kind, steps)?.startsWith('{'));
   }
 
   /** Items are paired by name, or else by position. `matchesDesired` rejects a wrong pair. */
