@@ -196,6 +196,16 @@ describe.each(Object.entries(compilers))('with TypeScript %s', (_, typescript) =
     expect(await strictReports({ 'main.ts': source })).toEqual([]);
   });
 
+  it('--strict follows an operator to the .owns() of a later statement', async () => {
+    const source = `${declarations}
+      const base = new Operator(Site); export const owning = base.owns(Secret);
+      const chosen = new Operator(Site).adoptExisting(false); export const safe = chosen.owns(Secret);`;
+    const reports = await strictReports({ 'main.ts': source });
+    expect(reports.filter((report) => report.includes('.adoptExisting'))).toEqual([
+      expect.stringMatching(/^main.ts:7: /),
+    ]);
+  });
+
   it('--strict lets tests neither break nor satisfy a rule', async () => {
     const test = `${strictDeclarations}\n${unstated.join('\n')}\nvoid operator.adoptExisting(true);`;
     const source = `${declarations}\n({ strict() {} }).strict(); void new Operator(Site).owns(Secret);`;
