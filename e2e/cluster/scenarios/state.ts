@@ -50,8 +50,7 @@ export const scenarios: readonly Scenario[] = [
       assert.equal((await votersRecorded(target, 3)).generation, 2);
       assert.ok((await firstCounter(target)) > saved, 'the first reconcile continues from the backup');
 
-      const former = `${operating('corrupt-1 > former.backup')}\nnpx --no-install k8sop-raft inspect former.backup`;
-      assert.match(await target.paste(former, project), /0 keys/);
+      assert.match(await target.paste(operating('corrupt-1 > former.backup'), project), /0 keys/);
       await target.paste(operating('fs.rmSync'));
       await deployRaft(target);
     },

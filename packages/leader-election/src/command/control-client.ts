@@ -50,7 +50,8 @@ async function findSocket(dataDir: string): Promise<string> {
 
 function connectionError(dataDir: string, cause: NodeJS.ErrnoException): Error {
   if (cause.code === 'ENOENT' || cause.code === 'ECONNREFUSED') {
-    const advice = 'run this in the pod of a running replica, as its user. Its log says if it has no control socket';
+    const advice =
+      'run this in the pod of a running replica, as its user, and retry if it is still starting. Its log says if it has no control socket';
     return new NoReplica(`no replica serves the data directory ${dataDir}; ${advice}`, { cause });
   }
   if (cause.code !== 'ECONNRESET' && cause.code !== 'EPIPE') return cause;

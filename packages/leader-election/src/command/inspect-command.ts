@@ -14,6 +14,7 @@ export async function inspectCommand(
   output: RaftCommandOutput,
 ): Promise<number> {
   const found = await stat(path).catch(() => undefined); // `inspectDataDirectory` reports the error
+  if (found?.isFile() && found.size === 0) throw new Error(`${path} is empty, so the command that wrote it has failed`);
   if (found?.isDirectory() === false) {
     output.out(await describeBackup(path, json));
     return 0;

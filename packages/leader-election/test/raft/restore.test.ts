@@ -2,10 +2,11 @@
 import { chmod, cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { StatusError } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
 import { assertPrivateFolder } from '../../src/raft/restore/control-socket.ts';
 import { NodeGroup } from './node-group.ts';
-import { patience, RestorableCluster, runCommand } from './restorable-cluster.ts';
+import { type Interceptor, patience, RestorableCluster, runCommand } from './restorable-cluster.ts';
 
 const foreignBackup = join(import.meta.dirname, '../../../raft-level/test/golden/format-1.backup');
 const { signal } = new AbortController();
@@ -21,6 +22,11 @@ async function clusterWith(size: number, state: Readonly<Record<string, string>>
   for (const [key, value] of Object.entries(state)) await cluster.put(key, value);
   return cluster;
 }
+
+const forbidPatches: Interceptor = async (step, run) => {
+  if (step !== 'jsonPatch') return await run();
+  throw new StatusError('User "operator" cannot patch resource "configmaps"', { code: 403, reason: 'Forbidden' });
+};
 
 async function inspect(cluster: RestorableCluster, backup: Uint8Array, ...flags: string[]) {
   const file = join(dirname(cluster.dataDir(0)), 'state.backup');
@@ -92,6 +98,7 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
       expect(await inspect(cluster, file)).toMatchObject({ code: 1, err: expect.stringContaining(why) });
     }
     expect((await cluster.restore(0, Buffer.alloc(0))).err).toContain('the input is empty');
+    expect((await inspect(cluster, Buffer.alloc(0))).err).toContain('is empty');
     cluster.memoryLimitBytes = 360 * 2 ** 20;
     expect((await cluster.restore(0, backup)).err).toContain(
       'the backup is too large: 21 keys with 17 MiB need 367 MiB of memory plus the caches, and the limit is 360 MiB',
@@ -122,6 +129,14 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
     expect(await first).toMatchObject({ code: 1 });
     await vi.waitFor(async () => expect(await cluster.restore(0, backup)).toMatchObject({ code: 0 }), patience);
     expect(await staged()).toEqual([]);
+  });
+
+  it('keeps the node running, and prints the rules, if RBAC forbids writing the ConfigMap', async ({ expect }) => {
+    await using cluster = await clusterWith(1, { a: '1' });
+    const backup = await cluster.backup();
+    cluster.interceptors.set(0, forbidPatches);
+    expect((await cluster.restore(0, backup)).err).toMatch(/nothing was changed: .*cannot patch.*bind a Role/);
+    expect(await cluster.nextGrant()).toMatchObject({ generation: 1, state: { a: '1' } });
   });
 
   it('rejects a restore and a recovery beside three voters', async ({ expect }) => {

@@ -288,7 +288,7 @@ class RaftElection implements OpenElection {
     this.gate.grant({ ...lease, remainingMs: () => shared.remainingMsOf(lease) });
   }
 
-  #seen(view: NodeView, changes: readonly RoleChange[]): void {
+  #seen(view: NodeView | undefined, changes: readonly RoleChange[]): void {
     this.#view = view;
     for (const { role, term, leaderId, atMs } of changes.filter((change) => this.#roleLog.shouldLog(change)))
       this.#logger.info('raft: role changed', { role, term, leader: leaderId - 1, at: new Date(atMs).toISOString() });

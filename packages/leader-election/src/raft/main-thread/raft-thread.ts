@@ -37,7 +37,7 @@ import type { TransferRequest } from '../raft-thread/leadership-transfer.ts';
 export interface RaftThreadListener {
   leadership(lease: { readonly clusterId: string; readonly generation: number; readonly term: number }): void;
   revoke(term: number): void;
-  view(view: NodeView, changes: readonly RoleChange[]): void;
+  view(view: NodeView | undefined, changes: readonly RoleChange[]): void;
   lapse(event: LapseEvent): void;
   /** The size of the replicated map has changed. */
   size(size: MapSize): void;

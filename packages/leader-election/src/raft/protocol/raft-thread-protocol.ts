@@ -68,8 +68,8 @@ export type ToMain =
       readonly grant: number;
     }
   | { readonly type: 'revoke'; readonly term: number }
-  /** `changes`: since the last view. */
-  | { readonly type: 'view'; readonly view: NodeView; readonly changes: readonly RoleChange[] }
+  /** `changes`: since the last view. There is no view while the node is stopped, as for a restore. */
+  | { readonly type: 'view'; readonly view: NodeView | undefined; readonly changes: readonly RoleChange[] }
   | LapseEvent
   | { readonly type: 'size'; readonly size: MapSize }
   | { readonly type: 'slowWrite'; readonly pendingMs: number }

@@ -17,6 +17,7 @@ import { withinLimit } from '../../within-limit.ts';
 import { describeNode } from '../bootstrap/lost-majority.ts';
 import { nextGeneration, type StoredRecord } from '../bootstrap/membership-config-map.ts';
 import type { NodeLifecycle, NodeLifecycleOptions } from '../bootstrap/node-lifecycle.ts';
+import { forbiddenVerb, rbacAdvice } from '../bootstrap/rbac-advice.ts';
 import { type MapSize, memoryShortage } from '../protocol/map-size.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RestorableNode, StagedStorage } from '../protocol/restorable-node.ts';
@@ -159,8 +160,22 @@ export class StateRestore {
     const isSameCluster = facts.record.clusterId === record.clusterId && facts.record.generation === record.generation;
     const isSameLog = source === 'backup' || facts.self.lastIndex === self.lastIndex;
     if (!isSameCluster || !isSameLog) throw new Error('the cluster has changed meanwhile; run the command again');
+    const writable = await this.#rewrite(stored);
     signal.throwIfAborted();
-    return stored;
+    return writable;
+  }
+
+  /** Writes the same content. A node that stopped, and then may not write the ConfigMap, could neither commit nor cancel. */
+  async #rewrite(stored: StoredRecord): Promise<StoredRecord> {
+    const { configMap, settings } = this.#options;
+    const written = await this.#request((signal) => configMap.swap(stored, stored.record, signal)).catch(
+      (error: unknown) => {
+        if (forbiddenVerb(error) === undefined) throw error;
+        throw new Error(`${redactedMessageOf(error)}; ${rbacAdvice(settings)}`, { cause: error });
+      },
+    );
+    if (written === undefined) throw new Error(`ConfigMap ${configMap.name} has changed; run the command again`);
+    return written;
   }
 
   /** A failed request may still take effect, so only `settle` knows the outcome. @returns the request's error, if any. */
