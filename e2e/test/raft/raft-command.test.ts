@@ -163,7 +163,7 @@ describe('k8sop-raft on a cluster on disk', () => {
     expect(stage.server.oracle.overlaps).toEqual([]);
   }, 120_000);
 
-  // Invariants `whole-map` and `growing-tokens`, with the consensus thread and the command as processes use them.
+  // With the consensus thread, and the command as a process.
   it('keeps the state of a survivor, and restores a backup that was taken under writes', async () => {
     const stage = await openBusyStage({ env: { REPLICATE: 'true' } });
     const inShell = (ordinal: number, line: string) =>

@@ -1,4 +1,4 @@
-/** Invariants `atomic-restore`, `whole-map`, `growing-tokens` and `lossless-recovery`, with a crash and a late request at each step. */
+/** A crash and a late request at each step of a restore. Invariant `atomic-restore`. Invariant `whole-map`. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspectDataDirectory } from '@k8sop/raft-level';
@@ -74,7 +74,7 @@ function injector({ crash, swap }: Faults): { intercept: Interceptor; crashed: P
   };
   const intercept: Interceptor = async (method, run, args) => {
     const step = stepOf(method, args);
-    const isFirstSwap = step === 'swap' && !seen.has('before swap') && !seen.has('before read');
+    const isFirstSwap = step === 'swap' && !seen.has('before swap') && !seen.has(crash); // a repeated command meets no fault
     await reach(`before ${step}`);
     const result = isFirstSwap ? sendSwap(run, args) : run();
     await Promise.allSettled([result]);
@@ -119,6 +119,7 @@ beforeAll(async () => {
 });
 afterAll(() => group[Symbol.asyncDispose]());
 
+// Invariant `growing-tokens`. Invariant `lossless-recovery`.
 describe.concurrent('whatever fails', { timeout: 180_000 }, () => {
   it.for(restoreCases)('a restore is all or nothing: crash $crash, the swap $swap', async (faults, { expect }) => {
     await using cluster = await RestorableCluster.start(group.client, 1);
