@@ -182,6 +182,7 @@ describe('k8sop-raft on a cluster on disk', () => {
     await stage.kill(0, 1);
     await Promise.all([stage.wipe(0), stage.wipe(1)]);
     stage.start(0, 1);
+    await stage.replica(0).logged(({ msg }) => msg.includes('the majority is lost'));
     const recovered = await inShell(2, 'recover --keep-state --accept-data-loss');
     expect(recovered.stdout).toMatch(/Writes that only other disks had are lost[^]*generation 2 has the state/);
     await stage.awaitVoters(3, 2);
