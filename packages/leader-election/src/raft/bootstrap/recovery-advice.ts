@@ -55,11 +55,11 @@ export function lostMajorityWayOut(
   if (canRestore && survivor !== undefined) {
     return {
       command: keepStateCommand(settings, survivor),
-      wayOut: (run) => `to keep the state of replica ${ordinalOf(survivor)}, ${run}`,
+      wayOut: (run) => `restore the volumes, or, to keep the state of replica ${ordinalOf(survivor)}, ${run}`,
     };
   }
   const first = canRestore
-    ? 'start a replica that still has its volume, or use k8sop-raft restore with a backup. Only if there is no state to keep, '
+    ? 'restore the volumes, start a replica that still has its own, or use k8sop-raft restore with a backup. Only if there is no state to keep, '
     : 'restore the volumes, or ';
   return { command: recoveryCommand(settings), wayOut: (run) => `${first}${recoveryAdvice(run)}` };
 }
