@@ -14,7 +14,8 @@ async function send(verb, path, type = 'json', body) {
   requests[verb]++;
   const headers = { authorization: `Bearer ${token}`, 'content-type': `application/${type}` };
   const options = { method: verb === 'patch' ? 'PATCH' : 'GET', agent, headers };
-  const response = await new Promise((resolve) => request(url + path, options, resolve).end(JSON.stringify(body)));
+  const encoded = JSON.stringify(body)?.replace(/^\{/, '{\n'); // as the operator does, for the server's YAML parser
+  const response = await new Promise((resolve) => request(url + path, options, resolve).end(encoded));
   if (response.statusCode >= 400) throw new Error(`${verb} ${path}: ${response.statusCode}`);
   return verb === 'watch' ? response : json(response);
 }
@@ -38,7 +39,8 @@ const [webApps, deployments, services] = await Promise.all([
 
 async function createIfAbsent({ path, objects }, manifest) {
   const { name } = manifest.metadata;
-  if (!objects.has(name)) await send('patch', `${path}/${name}?fieldManager=floor`, 'apply-patch+yaml', manifest);
+  const query = 'fieldManager=floor&fieldValidation=Ignore';
+  if (!objects.has(name)) await send('patch', `${path}/${name}?${query}`, 'apply-patch+yaml', manifest);
 }
 
 async function reconcile({ apiVersion, kind, metadata: { name, uid, finalizers }, spec: { image, replicas } }) {

@@ -21,7 +21,10 @@ export const webappPath = '/apis/example.com/v1/namespaces/default/webapps';
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const services = '/api/v1/namespaces/default/services';
 const finalizer = 'webapp.example.com/finalizer';
-const fieldManager = 'fieldManager=webapps.example.com&fieldValidation=Strict';
+const fieldManager = 'fieldManager=webapps.example.com&fieldValidation=Ignore';
+
+/** With the line break of the operator's applies, which saves the server's YAML parser work. */
+const encode = (body: unknown): string => JSON.stringify(body).replace(/^\{/, '{\n');
 
 export class Load {
   readonly #access: Access;
@@ -37,7 +40,7 @@ export class Load {
       method,
       dispatcher: this.#agent,
       headers: { authorization: `Bearer ${this.#access.token}`, 'content-type': type },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+      ...(body === undefined ? {} : { body: encode(body) }),
     });
     const text = await response.body.text();
     if (response.statusCode >= 400) throw new Error(`${method} ${path}: ${response.statusCode} ${text}`);
