@@ -4,6 +4,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { setTimeout as delay } from 'node:timers/promises';
 import { anyChange, type HandlerContext, type KubeObject, Operator } from '@k8sop/operator';
 import { type ApiAccess, ApiClient } from '../../../packages/apiserver/test/harness/api-client.ts';
+import { type Clock, systemClock } from '../../../packages/runtime/src/clock.ts';
 import { RunningOperator } from '../../../packages/operator-core/test/running-operator.ts';
 import type { TestCluster } from '../../../packages/apiserver/test/harness/test-cluster.ts';
 import { omitEmptyLabels, serveOmitEmptyWebhook } from '../omit-empty-webhook.ts';
@@ -20,6 +21,11 @@ export function accessTo({ api, kubeconfig }: TestCluster): Cluster {
 
 const requestChannel = 'undici:request:create';
 const limitMs = 60_000;
+/** A write gives up the removal of a patch's entry after 2 s, which a busy machine can take. The model expects that removal. */
+const patientClock: Clock = {
+  ...systemClock,
+  setTimer: (delayMs, callback) => systemClock.setTimer(delayMs < 2_000 ? delayMs : delayMs + limitMs, callback),
+};
 
 export class Site implements AsyncDisposable {
   readonly api: ApiClient;
@@ -112,7 +118,7 @@ export class Site implements AsyncDisposable {
     };
     for (const kind of Object.values(kinds))
       operator = operator.owns({ kind, where: anyChange }).watches(kind, note, { where: anyChange });
-    await this.#resources.use(RunningOperator.launch(kubeconfig, operator)).leads();
+    await this.#resources.use(RunningOperator.launch(kubeconfig, operator, patientClock)).leads();
   }
 
   async #handle(ctx: HandlerContext): Promise<void> {

@@ -1,5 +1,6 @@
 /** `checkRecovery` finds planted bugs, and passes their fixes. Each test injects only the type of fault that it is about. */
 import { randomUUID } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ConfigMap, Container, Deployment, Job, Namespace, PersistentVolumeClaim, Pod, Secret } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
 import { Manager, Operator } from '@k8sop/operator-core';
@@ -80,7 +81,8 @@ const trustsCache = new Operator(Site)
       fieldManager: 'raw',
       signal: ctx.signal,
     });
-    for (let turn = 0; turn < 20; turn++) await ctx.client.serves(Site, ctx);
+    // The server shares this event loop, so an undelayed event needs a number of turns. Each longer wait uses up the fault's delay.
+    for (let turn = 0; turn < 12; turn++) await nextTurn();
     await ctx.setStatus({ size: (await ctx.list(ConfigMap)).length });
   })
   .owns({ kind: ConfigMap, metadataOnly: false });
