@@ -1,6 +1,7 @@
 /** Children that `ctx.client` creates and deletes, while their watch delivers nothing. */
 import { ConfigMap } from '@k8sop/builders/kinds';
 import { Operator } from '@k8sop/operator';
+import type { OperatorTest } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
 import { testOperator } from '../test-operator.ts';
 import { type Ctx, freezeWatch, Site, site } from './child-fixtures.ts';
@@ -18,12 +19,12 @@ async function createAndDelete(ctx: Ctx, { dryRun = false, finalizers = [] as st
 }
 
 /** What the cache lists after `write`. */
-async function listedAfter(write: (ctx: Ctx) => Promise<unknown>): Promise<unknown> {
+async function listedAfter(write: (ctx: Ctx, t: OperatorTest) => Promise<unknown>): Promise<unknown> {
   const listed = Promise.withResolvers<unknown>();
   const list = (ctx: Ctx) => ctx.list(ConfigMap, { labels: 'team=a', from: 'cache' });
   const operator = new Operator(Site)
     .watches(ConfigMap, () => [], { labels: 'team=a', metadataOnly: false })
-    .reconcile(async (ctx) => listed.resolve(write(ctx).then(() => list(ctx))));
+    .reconcile(async (ctx) => listed.resolve(write(ctx, t).then(() => list(ctx))));
   await using t = await testOperator(operator);
   await freezeWatch(t, 'configmaps');
   await t.apply(site());
@@ -44,6 +45,15 @@ it.each<[string, (ctx: Ctx) => Promise<unknown>, object[]]>([
   ['show a terminating object', (ctx) => createAndDelete(ctx, { finalizers: ['example.com/hold'] }), [terminating]],
 ])('cached reads %s', async (_name, write, expected) => {
   expect(await listedAfter(write)).toMatchObject(expected);
+});
+
+it('cached reads omit an object that someone else deleted before ctx.client did', async () => {
+  const listed = listedAfter(async (ctx, t) => {
+    const { name = '' } = (await create(ctx)).object.metadata;
+    await t.delete(ConfigMap, name);
+    await ctx.client.delete(ConfigMap, { namespace: ctx.namespace, name }, { signal: ctx.signal });
+  });
+  expect(await listed).toEqual([]);
 });
 
 it('an apply with generateName fails with the page of the pool', async () => {

@@ -22,10 +22,11 @@ export function cacheCreatesAndDeletes(client: KubeClient, informers: InformerRe
       return result;
     },
     async delete(kind, key, options) {
+      const cachedUid = caches.get(kind, key)?.metadata.uid;
       const result = await client.delete(kind, key, options);
       if (!changesObject(options)) return result;
       if (result.outcome === 'terminating') show(kind, result.object);
-      else caches.hide(kind, key, result.uid ?? options.uid);
+      else caches.hide(kind, key, result.uid ?? options.uid ?? (result.outcome === 'absent' ? cachedUid : undefined));
       return result;
     },
   };
