@@ -78,3 +78,14 @@ it('replaces the child if this process has seen null change to false', async () 
   await set(t, { size: 1, shared: false });
   expect((await successorOf(t, uid)).spec).toEqual({ size: 1 });
 });
+
+it.each(['delete', 'patch'] as const)('still replaces it for that change after a failed %s', async (verb) => {
+  const { uid, ...started } = await start('replace', { size: 1, shared: null });
+  await using t = started.t;
+  const failure = t.api.inject({ verb, resource: 'disks.example.com' }, { status: 403, times: 1 });
+  await set(t, { size: 1, shared: false });
+  await expect.poll(() => failure.hits, { timeout: 30_000 }).toBe(1);
+  await t.idle();
+  await t.advance('6m');
+  expect((await successorOf(t, uid)).spec).toEqual({ size: 1 });
+});

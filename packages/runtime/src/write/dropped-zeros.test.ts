@@ -69,3 +69,17 @@ it('keeps the rejection for a new empty entry of an atomic map, which no webhook
   const request = { desired, fieldManager: 'us' } as unknown as ApplyRequest<KubeObject>;
   expect(explainDroppedZeros(rejection, request, live as KubeObject)).toBe(rejection);
 });
+
+it.each([
+  ['an empty list, which the API server omits', {}, {}, { initContainers: [] }],
+  ['empty labels, which others have filled', { labels: {} }, { 'f:metadata': { 'f:labels': {} } }, {}],
+])('names a dropped value beside %s', (_what, metadata, ownedMetadata, spec) => {
+  const type = { apiVersion: 'v1', kind: 'Pod' };
+  const fieldsV1 = { ...ownedMetadata, 'f:spec': { 'f:automountServiceAccountToken': {} } };
+  const managedFields = [{ manager: 'us', operation: 'Apply', apiVersion: 'v1', fieldsV1 }];
+  const desired = { ...type, metadata, spec: { ...spec, automountServiceAccountToken: false } };
+  const live = { ...type, metadata: { labels: { team: 'a' }, managedFields }, spec: {} };
+  const request = { desired, fieldManager: 'us' } as unknown as ApplyRequest<KubeObject>;
+  const message = expect.stringContaining('(spec.automountServiceAccountToken)');
+  expect(explainDroppedZeros(rejection, request, live as KubeObject)).toMatchObject({ message });
+});

@@ -47,12 +47,16 @@ class RestoredZeros<T extends KubeObject> {
   ): JsonValue | undefined {
     if (applied === undefined) return stored;
     if (stored === undefined) {
-      if (!isZero(applied) || isStoredAs(this.#kind, path, applied, undefined) || this.#isInMap(path)) return undefined;
+      if (!isZero(applied)) return undefined;
+      if (isStoredAs(this.#kind, path, applied, undefined)) return applied; // the API server itself omits it
+      if (this.#isInMap(path)) return undefined;
       this.fields.push(path.join('.'));
       return applied;
     }
     if (Array.isArray(applied) && Array.isArray(stored)) return this.#restoreItems(applied, stored, path);
     if (!isObject(applied) || !isObject(stored)) return stored;
+    // Empty labels or annotations ask for nothing, whatever others have added.
+    if (path.length === 2 && path[0] === 'metadata' && Object.keys(applied).length === 0) return applied;
     const fields = Object.keys(applied).map((name) => [
       name,
       this.#restore(applied[name], stored[name], [...path, name]),
