@@ -109,8 +109,8 @@ export const storageMutants: readonly Mutant[] = [
     ['leaves no file after', 'restoreDataDirectory', 'await removeStore(directory);', ''],
   ]),
   ...mutantsOf('backups', 'backup-guards', [
-    ['rejects a newer format', 'backupDataDirectory', 'assertReadable(…);', ''],
-    ['a directory that another process', 'backupDataDirectory', 'await lockDirectory(…)', 'undefined'],
+    ['rejects a newer format', 'readDataDirectory', 'assertReadable(…);', ''],
+    ['a directory that another process', 'readDataDirectory', 'await lockDirectory(…)', 'undefined'],
     ['a read-only directory', 'lockDirectory', 'await isListedAsLocked(file)', 'false'],
     ['changes during the copy', 'copyState', '!isDeepStrictEqual(before, after)', 'false'],
     ['keeps a store that appears', 'createStore', 'identity.startCount === 1', 'true'],
