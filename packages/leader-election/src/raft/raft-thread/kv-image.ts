@@ -1,32 +1,37 @@
 /** The snapshot of the replicated map, as a stream: for each key in order, `length u32, key, length u32, value`. */
 import { maxEntryBytes, RaftError } from '@k8sop/raft-core';
 
-/** With small chunks, the log would outgrow the snapshot that is being written. With many parts, a chunk would delay heartbeats. */
-const maxChunk = { bytes: 2 * 1024 * 1024, parts: 16_384 };
+/** With small chunks, the log would outgrow the snapshot that is being written. With many keys, a chunk would delay heartbeats. */
+const maxChunk = { bytes: 2 * 1024 * 1024, keys: 8_192 };
 /** No key is so long that its length begins with this byte, which marks the snapshot of a later version. */
 const laterMark = 0xff;
 
 /** The bytes arrived whole, and this version of the map did not write them. */
 export class UnreadableMap extends RaftError {}
 
-/** Keys in order, so that equal states have equal snapshots. */
+/**
+ * Keys in order, so that equal states have equal snapshots. A chunk is valid until the next one is requested: they share one buffer,
+ * because the garbage of new ones would raise the peak memory by tens of MiB.
+ */
 export async function* imageOf(map: ReadonlyMap<string, Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-  let parts: Uint8Array[] = [];
+  const buffer = new Uint8Array(maxChunk.bytes + 2 * (4 + maxEntryBytes));
+  const view = new DataView(buffer.buffer);
+  let keyCount = 0;
   let sizeBytes = 0;
   for (const key of [...map.keys()].sort()) {
     for (const part of [Buffer.from(key), map.get(key) as Uint8Array]) {
-      const length = new Uint8Array(4);
-      new DataView(length.buffer).setUint32(0, part.byteLength);
-      parts.push(length, part);
+      view.setUint32(sizeBytes, part.byteLength);
+      buffer.set(part, sizeBytes + 4);
       sizeBytes += 4 + part.byteLength;
     }
-    if (sizeBytes >= maxChunk.bytes || parts.length >= maxChunk.parts) {
-      yield Buffer.concat(parts);
-      parts = [];
+    keyCount += 1;
+    if (sizeBytes >= maxChunk.bytes || keyCount >= maxChunk.keys) {
+      yield buffer.subarray(0, sizeBytes);
+      keyCount = 0;
       sizeBytes = 0;
     }
   }
-  if (parts.length > 0) yield Buffer.concat(parts);
+  if (sizeBytes > 0) yield buffer.subarray(0, sizeBytes);
 }
 
 /**
