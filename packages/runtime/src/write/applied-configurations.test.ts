@@ -26,3 +26,16 @@ it('evicts the entries of deleted objects and keeps the others, however many are
   expect(known[0]).toBe('stays');
   expect(known.length).toBeLessThanOrEqual(1_000);
 });
+
+it('records the response to a request even if its resourceVersion is lower, as after a restore of etcd', () => {
+  const configurations = new AppliedConfigurations(() => true);
+  const request = requestFor('page');
+  const configuration = configurationOf(request);
+  for (const resourceVersion of ['900', '5']) {
+    configurations.doubt(configuration.subject);
+    expect(configurations.last(configuration.subject)).toBeUndefined();
+    const metadata = { ...request.desired.metadata, uid: 'a', resourceVersion };
+    configurations.note(configuration, request, { ...request.desired, metadata });
+    expect(configurations.last(configuration.subject)).toMatchObject({ resourceVersion });
+  }
+});
