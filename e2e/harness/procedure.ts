@@ -5,7 +5,7 @@ import { codeBlocks } from '../../scripts/docs/markdown.ts';
 
 /**
  * The first shell block of a page that contains `excerpt`, otherwise the typed lines of such a console block, otherwise such a code span.
- * `names` replaces the page's example names, in its order.
+ * A command that equals `excerpt` comes first. `names` replaces the page's example names, in its order.
  */
 export function procedure(page: string, excerpt: string, names: Readonly<Record<string, string>> = {}): string {
   const markdown = readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8');
@@ -13,7 +13,8 @@ export function procedure(page: string, excerpt: string, names: Readonly<Record<
     codeBlocks(markdown).flatMap(({ language, code }) => (language === wanted ? code : []));
   const typedLines = blocksOf('console').flatMap((code) => code.match(/(?<=^\$ ).+/gm)?.join('\n') ?? []);
   const spans = markdown.match(/(?<=`)(kubectl|npx|helm) [^`]+/g) ?? [];
-  const found = [...blocksOf('sh'), ...typedLines, ...spans].find((code) => code.includes(excerpt));
+  const commands = [...blocksOf('sh'), ...typedLines, ...spans];
+  const found = commands.find((code) => code === excerpt) ?? commands.find((code) => code.includes(excerpt));
   if (found === undefined) throw new Error(`${page} has no command with "${excerpt}"`);
   return Object.entries(names).reduce((code, [example, name]) => code.replaceAll(example, name), found);
 }

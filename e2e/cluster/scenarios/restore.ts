@@ -72,7 +72,7 @@ export const scenarios: readonly Scenario[] = [
         await install.paste(procedure(page, '--replicas 0'));
         await install.kubectl('delete', 'pvc', '--all');
         for (const ordinal of ordinals) await restoreVolume(install, ordinal);
-        await install.paste(procedure(page, '--replicas 3'));
+        await install.paste(procedure(page, 'kubectl scale statefulset my-operator --replicas 3'));
         await install.settled(3);
       });
       await annotateDatabases(install, 'k8sop.dev/paused-');
