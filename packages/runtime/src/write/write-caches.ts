@@ -2,6 +2,7 @@
 import type { Informer } from '../cache/informer.ts';
 import type { InformerRegistry } from '../cache/informer-registry.ts';
 import { isWorking } from '../cache/is-working.ts';
+import type { DeleteResult } from '../client/kube-client.ts';
 import { delaysDeletion } from '../object/delays-deletion.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';
@@ -74,6 +75,16 @@ export class WriteCaches {
   hide<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, uid: string | undefined): void {
     if (uid === undefined) return;
     for (const informer of this.#informers.all(kind)) informer.observeDelete(key, uid);
+  }
+
+  /** Hides the object that a delete has removed or found absent. `uid` is its precondition, and `cachedUid` was read before it was sent. */
+  hideDeleted<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    key: ObjectKey,
+    result: DeleteResult<T>,
+    { uid, cachedUid }: { readonly uid: string | undefined; readonly cachedUid: string | undefined },
+  ): void {
+    this.hide(kind, key, result.uid ?? uid ?? (result.outcome === 'absent' ? cachedUid : undefined));
   }
 }
 

@@ -26,7 +26,7 @@ export function cacheCreatesAndDeletes(client: KubeClient, informers: InformerRe
       const result = await client.delete(kind, key, options);
       if (!changesObject(options)) return result;
       if (result.outcome === 'terminating') show(kind, result.object);
-      else caches.hide(kind, key, result.uid ?? options.uid ?? (result.outcome === 'absent' ? cachedUid : undefined));
+      else caches.hideDeleted(kind, key, result, { uid: options.uid, cachedUid });
       return result;
     },
   };
