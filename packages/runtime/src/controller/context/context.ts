@@ -231,8 +231,8 @@ export interface Context<K = AnyKind> {
   /** The object's annotations; empty if it has none. */
   readonly annotations: Readonly<Record<string, string>>;
   /**
-   * Aborts when the running handler must stop. Pass it to everything that waits. It never aborts once the handler has returned or thrown,
-   * so await all work that the handler has started.
+   * Aborts when the running handler must stop. Pass it to everything that waits. Work that continues after the handler has returned or
+   * thrown cannot rely on it, so await all work that the handler has started.
    */
   readonly signal: AbortSignal;
   /** 1 for the first attempt, plus one for each consecutive failure. */
