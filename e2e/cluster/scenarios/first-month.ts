@@ -25,7 +25,8 @@ class Project implements AsyncDisposable {
     const { signal, kubeconfig } = cluster.options;
     await run([join(build.project, 'node_modules/.bin/k8sop'), 'new', this.#folder], { signal });
     const cache = ['--offline', '--cache', join(dirname(this.#folder), 'npm-cache')];
-    await run(['npm', 'install', ...cache, '--omit-lockfile-registry-resolved=false'], { cwd: this.#folder, signal });
+    const install = ['npm', 'install', ...cache, '--omit-lockfile-registry-resolved=false'];
+    await run(['timeout', '--verbose', String(limitSeconds), ...install], { cwd: this.#folder, signal });
     await this.#run('cp', kubeconfig, this.#kubeconfig);
     for (const name of contexts) await this.#run('kubectl', 'config', 'set-context', name, '--cluster=c', '--user=u');
   }
