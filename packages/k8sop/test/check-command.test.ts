@@ -82,7 +82,32 @@ const deliberate = [
   "void operator.validate(() => { return on ? { message: 'no' } : false; });",
   'void operator.validate(() => { function isBad() { return false; } rules.some(() => { return false; }); });',
   'void operator.validate(untyped);',
+  'const negated = (test: () => boolean) => () => void test(); void operator.validate(negated(() => false));',
+  'const ping: () => void = pong, pong: () => void = ping; void operator.validate(ping);',
+  'function endless(): () => void { return endless(); } void operator.validate(endless());',
   '({ validate: (test: () => boolean) => test() }).validate(() => { return false; });',
+];
+
+/** Each declares the validator `name`. */
+const validatorForms: ((name: string) => string)[] = [
+  (name) => `function ${name}() { return false; }`,
+  (name) => `const ${name} = () => false;`,
+  (name) => `const ${name}: Check = () => { return false; };`,
+  (name) => `const ${name} = (() => false) as Check;`,
+  (name) => `const ${name} = (() => false) satisfies Check;`,
+  (name) => `const ${name}0: Check = () => false, ${name}: Check = ${name}0;`,
+  (name) => `function ${name}0() { return false; } const ${name}: Check = ${name}0;`,
+  (name) => `const ${name}: Check = Math.random() > 0 ? () => undefined : () => false;`,
+  (name) => `function ${name}0(): Check { return () => false; } const ${name} = ${name}0();`,
+  (name) => `const ${name}0: () => Check = () => () => false, ${name} = ${name}0();`,
+];
+/** Each exports a validator from `rules.ts`, and passes it to an operator in `main.ts`. */
+const validatorRoutes: ((name: string) => readonly [exported: string, passed: string])[] = [
+  (name) => [`export { ${name} };`, `import { ${name} } from './rules.js'; void operator.validate(${name});`],
+  (name) => [`export { ${name} };`, `import { ${name} } from './barrel.js'; void operator.validate(${name});`],
+  (name) => [`export { ${name} };`, `void operator.validate(all.${name});`],
+  (name) => [`export const ${name}s = { ${name} };`, `void operator.validate(all.${name}s.${name});`],
+  (name) => [`export const ${name}s = { one: ${name} };`, `void operator.validate(all.${name}s.one);`],
 ];
 
 const strictDeclarations = `${declarations}
@@ -93,6 +118,7 @@ strict();`;
 const unstated = [
   'export const plain = new Operator(Site).owns(Secret);',
   'export const deletable = new Operator(Site).owns({ kind: Secret, deletable: true });',
+  '{ const kind = Secret; void new Operator(Site).owns({ kind, deletable: true }); }',
   "export const manager = new Manager({ name: 'a' }).add(new Operator(Site).owns(Secret));",
   'export const create = () => new Operator(Site).owns(Secret);',
   '{ const passed = new Operator(Site).owns(Secret); await passed.run(); }',
@@ -114,6 +140,7 @@ const statedOrUnknown = [
   'const byName = { site: new Operator(Site).owns(Secret) }; harden(byName.site);',
   'function made() { return new Operator(Site).owns(Secret); } harden(made());',
   "import first, { second as renamed } from './imported.js'; harden(first, renamed);",
+  "import { typedFactory } from './imported.js'; harden(typedFactory());",
   "await ctx.delete(Secret, 'a', { owned: true });",
   "await ctx.delete(Secret, 'a', { owned: false });",
   "await ctx.delete(Secret, 'a', options);",
@@ -181,10 +208,31 @@ describe.each(Object.entries(compilers))('with TypeScript %s', (_, typescript) =
     const lines = [...strictDeclarations.split('\n'), ...unstated, ...statedOrUnknown];
     const imported = `${declarations}
       export default new Operator(Site).owns(Secret);
-      export const second = new Operator(Site).owns(Secret);`;
+      export const second = new Operator(Site).owns(Secret);
+      export const typedFactory: () => Operator<typeof Site> = () => new Operator(Site).owns(Secret);`;
     const reports = await strictReports({ 'main.ts': lines.join('\n'), 'imported.ts': imported });
     const reported = reports.map((report) => lines[Number(/^main\.ts:(\d+): (?!warning)/.exec(report)?.[1]) - 1]);
     expect(new Set(reported)).toEqual(new Set(unstated));
+  });
+
+  it("--strict reports a validator's false once, however the validator is declared and imported", async () => {
+    const cases = validatorForms.flatMap((form, row) =>
+      validatorRoutes.map((route, column) => {
+        const name = `v${row}x${column}x`;
+        const [exported, passed] = route(name);
+        return { declared: `${form(name)} ${exported}`, passed };
+      }),
+    );
+    const lines = cases.map(({ declared }) => declared);
+    const reports = await strictReports({
+      'rules.ts': [...lines, 'type Check = () => false | undefined;'].join('\n'),
+      'barrel.ts': "export * from './rules.js';",
+      'main.ts': [strictDeclarations, "import * as all from './rules.js';", ...cases.map(({ passed }) => passed)].join(
+        '\n',
+      ),
+    });
+    const reported = reports.map((report) => lines[Number(/^rules\.ts:(\d+): return false/.exec(report)?.[1]) - 1]);
+    expect(reported).toEqual(lines);
   });
 
   it('--strict accepts .adoptExisting() outside the chain, and a renamed strict()', async () => {

@@ -1,16 +1,30 @@
 /** Traces values back through variables, imports, chains of calls and functions, as far as the syntax shows. */
-import type { Node } from 'typescript-5.9';
-import { declarationOf, hasProperty, passedOperands, resolved, resultsOf } from './syntax-questions.ts';
+import type { CallExpression, Node } from 'typescript-5.9';
+import {
+  declarationOf,
+  definitionOf,
+  hasProperty,
+  type NameSymbol,
+  passedOperands,
+  resultsOf,
+} from './syntax-questions.ts';
 import type { TypeScriptProject } from './typescript-project.ts';
-
-/** `SymbolFlags.Alias`, which TypeScript 7 does not export with its syntax. */
-const aliasFlag = 1 << 21;
 
 /** The expressions whose values `values` may be or contain, with `values` themselves. */
 export function originsOf(project: TypeScriptProject, values: readonly Node[]): ReadonlySet<Node> {
   const origins = new Set(values);
   for (const node of origins) for (const source of sourcesOf(project, node)) origins.add(source);
   return origins;
+}
+
+/** The functions that `value` may be, also where a declared type hides them, or a factory returns them. */
+export function functionsOf(project: TypeScriptProject, value: Node): readonly Node[] {
+  const origins = new Set([value]);
+  for (const node of origins) {
+    const sources = project.ts.isCallExpression(node) ? returnedBy(project, node) : sourcesOf(project, node);
+    for (const source of sources) origins.add(source);
+  }
+  return [...new Set([...origins].flatMap((node) => declarationOf(project, node) ?? []))];
 }
 
 function sourcesOf(project: TypeScriptProject, node: Node): readonly Node[] {
@@ -25,17 +39,18 @@ function sourcesOf(project: TypeScriptProject, node: Node): readonly Node[] {
   if (ts.isSpreadElement(node) || ts.isAsExpression(node) || ts.isSatisfiesExpression(node)) return [node.expression];
   if (!ts.isCallExpression(node)) return passedOperands(project, node);
   if (!hasProperty(project, node, 'adoptExisting')) return [];
-  const declaration = declarationOf(project, node.expression);
   const receiver = ts.isPropertyAccessExpression(node.expression) ? [node.expression.expression] : [];
-  return [...receiver, ...(declaration === undefined ? [] : resultsOf(project, declaration))];
+  return [...receiver, ...returnedBy(project, node)];
 }
 
-function initializerOf(
-  { ts, checker }: TypeScriptProject,
-  symbol: ReturnType<TypeScriptProject['checker']['getSymbolAtLocation']>,
-): readonly Node[] {
-  const target = symbol !== undefined && (symbol.flags & aliasFlag) !== 0 ? checker.getAliasedSymbol(symbol) : symbol;
-  const declaration = resolved(target?.valueDeclaration);
+function returnedBy(project: TypeScriptProject, call: CallExpression): readonly Node[] {
+  const declaration = declarationOf(project, call.expression);
+  return declaration === undefined ? [] : resultsOf(project, declaration);
+}
+
+function initializerOf(project: TypeScriptProject, symbol: NameSymbol): readonly Node[] {
+  const { ts } = project;
+  const declaration = definitionOf(project, symbol);
   if (declaration === undefined) return [];
   if (ts.isExportAssignment(declaration)) return [declaration.expression];
   if (ts.isPropertyAssignment(declaration) || ts.isShorthandPropertyAssignment(declaration)) return [declaration];

@@ -2,21 +2,33 @@
 import type { Node } from 'typescript-5.9';
 import type { TypeScriptProject } from './typescript-project.ts';
 
+/** `SymbolFlags.Alias`, which TypeScript 7 does not export with its syntax. */
+const aliasFlag = 1 << 21;
+
+export type NameSymbol = ReturnType<TypeScriptProject['checker']['getSymbolAtLocation']>;
+
 export function placeOf(node: Node): { readonly file: string; readonly line: number } {
   const file = node.getSourceFile();
   return { file: file.fileName, line: file.getLineAndCharacterOfPosition(node.getStart()).line + 1 };
 }
 
 /** The function that an expression stands for. A constant with a declared type has it as its initializer. */
-export function declarationOf({ ts, checker }: TypeScriptProject, node: Node): Node | undefined {
+export function declarationOf(project: TypeScriptProject, node: Node): Node | undefined {
+  const { ts, checker } = project;
   const declared = resolved(checker.getTypeAtLocation(node).getSymbol()?.valueDeclaration);
   if (declared !== undefined) return declared;
-  const variable = resolved(checker.getSymbolAtLocation(node)?.valueDeclaration);
+  const variable = definitionOf(project, checker.getSymbolAtLocation(node));
   return variable !== undefined && ts.isVariableDeclaration(variable) ? variable.initializer : undefined;
 }
 
+/** The declaration of a name. For an import, that is the declaration of the export. */
+export function definitionOf({ checker }: TypeScriptProject, symbol: NameSymbol): Node | undefined {
+  const target = symbol !== undefined && (symbol.flags & aliasFlag) !== 0 ? checker.getAliasedSymbol(symbol) : symbol;
+  return resolved(target?.valueDeclaration);
+}
+
 /** TypeScript 7 returns a handle in place of a declaration. */
-export function resolved(declaration: (Node & { resolve?(): Node | undefined }) | undefined): Node | undefined {
+function resolved(declaration: (Node & { resolve?(): Node | undefined }) | undefined): Node | undefined {
   return declaration?.resolve === undefined ? declaration : declaration.resolve();
 }
 
