@@ -242,6 +242,13 @@ describe.concurrent('k8sop deploy', () => {
     });
   });
 
+  it("does not warn of a role without children if the pods' NODE_OPTIONS disable that warning", async () => {
+    await using t = await startCluster();
+    const skipper = join(import.meta.dirname, 'fixtures/skipping-operator.ts');
+    const env = '--env=NODE_OPTIONS=--disable-warning=K8SOP_NO_CHILDREN';
+    expect(await t.run('deploy', skipper, '--image=skipper:1', '--no-build', env)).toMatchObject({ code: 0, err: '' });
+  });
+
   it('stops if a variable of the shell changes what the operator watches', async () => {
     await using t = await startCluster();
     expect(await t.start(['env', 'WATCH=default', ...deploying('shop:1')]).ended).toMatchObject({

@@ -48,7 +48,7 @@ export type WarningName =
   | 'K8SOP_REPEATED_INDEX' // a kind has two indexes of one name, and only the first counts: return all values from one function
   | 'K8SOP_REPLACED_HANDLER' // a second `.reconcile()` or `.onDelete()` replaces the first: call it once
   | 'K8SOP_IGNORED_SETTING' // a `Manager` ignores an operator's process settings: configure the `Manager`
-  | 'K8SOP_NO_CHILDREN' // `k8sop manifests` or `k8sop deploy` found no controller that declares another kind, so the role allows no children: add `.owns()`, or set `NODE_OPTIONS=--disable-warning=K8SOP_NO_CHILDREN` for the command
+  | 'K8SOP_NO_CHILDREN' // `k8sop manifests` or `k8sop deploy` found no controller that declares another kind, so the role allows no children: add `.owns()`, or set `NODE_OPTIONS=--disable-warning=K8SOP_NO_CHILDREN` in `env` of `k8sop.config.ts`
   // Reconciles
   | 'K8SOP_KIND_NOT_OWNED' // a reconcile applied a kind that is not watched, so drift is not repaired: declare it with `.owns()`, or with a write verb in `.uses()`
   | 'K8SOP_LIVE_READ' // a reconcile read an undeclared kind, which costs a request each time: declare it with `.owns()`, `.watches()` or `.uses()`

@@ -13,7 +13,7 @@ export function missingChildrenWarnings(operator: object): readonly string[] {
   const specs = partsOf(operator).controllers.map(({ spec }) => spec);
   if (isDisabled(name) || !specs.some(reconciles) || specs.some(declaresOtherKind)) return [];
   return [
-    `the role allows no children, so ctx.apply of another kind is forbidden (403); declare each kind of child, as in .owns(Deployment). If the operator has no children, set NODE_OPTIONS=--disable-warning=${name}`,
+    `the role allows no children, so ctx.apply of another kind is forbidden (403); declare each kind of child, as in .owns(Deployment). If the operator has no children, set NODE_OPTIONS=--disable-warning=${name} in env of k8sop.config.ts`,
   ];
 }
 

@@ -79,7 +79,7 @@ export async function loadManifests(
   }
   return {
     kinds: inShell.kinds,
-    warnings: [...permissionWarnings(operator), ...missingChildrenWarnings(operator)],
+    warnings: [...permissionWarnings(operator), ...(await inPod(async () => missingChildrenWarnings(operator)))],
     manifestsFor: (image) => inPod(() => operator.manifests({ ...options, ...(image === undefined ? {} : { image }) })),
   };
 }
