@@ -12,19 +12,21 @@ import type { TypeScriptProject } from './typescript-project.ts';
 
 /** The expressions whose values `values` may be or contain, with `values` themselves. */
 export function originsOf(project: TypeScriptProject, values: readonly Node[]): ReadonlySet<Node> {
-  const origins = new Set(values);
-  for (const node of origins) for (const source of sourcesOf(project, node)) origins.add(source);
-  return origins;
+  return reachable(values, (node) => sourcesOf(project, node));
 }
 
 /** The functions that `value` may be, also where a declared type hides them, or a factory returns them. */
 export function functionsOf(project: TypeScriptProject, value: Node): readonly Node[] {
-  const origins = new Set([value]);
-  for (const node of origins) {
-    const sources = project.ts.isCallExpression(node) ? returnedBy(project, node) : sourcesOf(project, node);
-    for (const source of sources) origins.add(source);
-  }
+  const origins = reachable([value], (node) =>
+    project.ts.isCallExpression(node) ? returnedBy(project, node) : sourcesOf(project, node),
+  );
   return [...new Set([...origins].flatMap((node) => declarationOf(project, node) ?? []))];
+}
+
+function reachable(starts: readonly Node[], step: (node: Node) => readonly Node[]): ReadonlySet<Node> {
+  const found = new Set(starts);
+  for (const node of found) for (const next of step(node)) found.add(next);
+  return found;
 }
 
 function sourcesOf(project: TypeScriptProject, node: Node): readonly Node[] {
