@@ -83,7 +83,9 @@ describe('k8sop manifests', () => {
     expect(await run('manifests', file, '--image', 'a:1')).toEqual({
       code: 0,
       out: expect.not.stringContaining('no children'),
-      err: expect.stringMatching(/^k8sop manifests: warning: the role allows no children.*K8SOP_NO_CHILDREN.*\n$/),
+      err: expect.stringMatching(
+        /^k8sop manifests: warning: the role allows no children.*K8SOP_NO_CHILDREN in env of k8sop\.config\.ts\n$/,
+      ),
     });
   });
 
