@@ -16,8 +16,13 @@ const fast = [
 ];
 /** Real processes, Kubernetes binaries, installations and long waits. */
 const e2e = ['e2e/test/**/*.test.ts', 'e2e/models/**/*.e2e.test.ts', '{packages,apps}/*/{src,test}/**/*.e2e.test.ts'];
-/** `npm run test:repeats`: end-to-end tests whose subject CI already covers in another way. */
-const repeats = ['e2e/test/raft/tls.test.ts', 'packages/k8sop/test/git-install.e2e.test.ts'];
+/** `npm run test:repeats`: end-to-end tests whose subject CI already covers in another way, which each line names. */
+const repeats = [
+  'e2e/models/recovery/patterns.e2e.test.ts', // `second-day.test.ts`, and the samples' own `checkRecovery`
+  'e2e/test/cluster-check.test.ts', // `real-control-plane.test.ts`
+  'e2e/test/raft/tls.test.ts', // `tls.e2e.test.ts` of leader-election
+  'packages/k8sop/test/{git-install,separate-repeats}.e2e.test.ts', // `installed.e2e.test.ts` and `separate-packages.e2e.test.ts`
+];
 /** Comparisons with recordings of real servers, which are not in the repository. */
 const conformance = ['packages/*/{src,test}/**/*.conformance.test.ts'];
 const isolated = isolatedPackages.map((name) => `packages/${name}/test/**/*.test.ts`);

@@ -11,7 +11,7 @@ import { DevSession } from '../../cli/test/dev-session.ts';
 import { checkout, EmptyProject, mustRun, type Outcome, pnpm, run } from '../../cli/test/empty-project.ts';
 import { compile, deploy, deployed, fromHere, onlyVitestMissing, quickStart } from './new-operator.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
-import { developmentSteps, releaseSteps } from './project-steps.ts';
+import { developmentSteps, firstTest, releaseSteps } from './project-steps.ts';
 import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
 
 let project: EmptyProject;
@@ -379,7 +379,7 @@ describe('the installed package k8sop', () => {
       expect(await test()).toMatchObject({ code: 0 });
     });
 
-    developmentSteps(folder);
+    developmentSteps(folder, firstTest);
     releaseSteps(folder);
 
     it('continues under k8sop dev when the kind is renamed, broken and fixed', async () => {

@@ -16,7 +16,10 @@ import { runImageSteps } from './image-steps.ts';
 
 const slow = { timeout: 300_000 };
 
-/** `testName` selects some of the project's tests, whose checks take most of the time. */
+/** The template's first test. The others take most of the time, and `npm test` runs them in `apps/webapp-operator`. */
+export const firstTest = 'turns a WebApp into';
+
+/** `testName` selects some of the project's tests. */
 export function developmentSteps(folder: () => string, testName = '.'): void {
   it('compiles and passes its tests', slow, async () => {
     await mustRun(folder(), 'npm', 'run', 'typecheck');

@@ -1,91 +1,34 @@
 /** Each `@k8sop/*` package packed as it would be published, and installed outside the checkout with the README's commands. */
-import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
-import {
-  checkout,
-  EmptyProject,
-  mustRun,
-  type Outcome,
-  packageManager,
-  pnpm,
-  run,
-} from '../../cli/test/empty-project.ts';
+import { checkout, EmptyProject, mustRun, packageManager, run } from '../../cli/test/empty-project.ts';
 import { readWithOidc } from './oidc-kubeconfig.ts';
-import { developmentSteps, releaseSteps } from './project-steps.ts';
+import { developmentSteps, firstTest } from './project-steps.ts';
 import { ReplicatedCounter } from './replicated-counter.ts';
-import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
-
-const names = [
-  'apiserver',
-  'builders',
-  'cli',
-  'discovery-dns',
-  'operator',
-  'raft-core',
-  'raft-grpc',
-  'raft-level',
-  'runtime',
-];
-const passed = { code: 0, stderr: '' };
-
-/** The command of the README's table of uses, for the use that has this package. */
-function installCommand(name: string): string {
-  const rows = readFileSync(join(checkout, 'README.md'), 'utf8').split('\n');
-  const [command] = rows.filter((row) => row.includes(name)).flatMap((row) => row.match(/npm install [^`]+/) ?? []);
-  if (command === undefined) throw new Error(`the README has no command that installs ${name}`);
-  return command;
-}
-
-/** One entry for each installed copy of a package of ours, whichever package manager installed it. */
-function installedIn({ folder }: { readonly folder: string }): readonly string[] {
-  const paths = globSync('{,.pnpm/*/node_modules/,@k8sop/*/node_modules/}{k8sop,@k8sop/*}', {
-    cwd: join(folder, 'node_modules'),
-  });
-  const copies = new Set(paths.map((path) => realpathSync(join(folder, 'node_modules', path))));
-  return Array.from(copies, (path) => basename(path)).sort();
-}
-
-/** The TypeScript blocks of an installed package's README. */
-function examplesOf({ folder }: EmptyProject, name: string): readonly string[] {
-  const readme = readFileSync(join(folder, 'node_modules/@k8sop', name, 'README.md'), 'utf8');
-  return codeBlocks(readme).flatMap(({ language, code }) => (language === 'ts' ? [code] : []));
-}
-
-async function runExample(project: EmptyProject, code = 'throw new Error("no example")'): Promise<Outcome> {
-  await project.write('example.ts', code);
-  return project.run(process.execPath, 'example.ts');
-}
+import {
+  examplesOf,
+  facadeSteps,
+  installedIn,
+  names,
+  packSeparately,
+  passed,
+  projectWith,
+  runExample,
+} from './separate-install.ts';
 
 let packed: EmptyProject;
+/** It has the facade, installed with pnpm. */
+let project: EmptyProject;
 
 beforeAll(async () => {
-  packed = await EmptyProject.create();
-  await mustRun(checkout, 'npm', 'run', 'pack', '--', '--separate', '--out', packed.folder);
+  packed = await packSeparately();
+  project = await projectWith(packed, '@k8sop/operator', 'pnpm');
 }, 600_000);
 afterAll(() => packed[Symbol.asyncDispose]());
-
-/** A project with all packed files, after the README's command for one package. */
-async function projectWith(name: string, manager = 'npm'): Promise<EmptyProject> {
-  const project = await EmptyProject.create();
-  await project.copy(packed.folder);
-  const command = `${installCommand(name)} --prefer-offline`;
-  const forPnpm = command.replace('npm install', `npx --yes ${packageManager} add`);
-  await mustRun(project.folder, 'sh', '-c', manager === 'npm' ? command : forPnpm);
-  return project;
-}
-
-const facades = new Map<string, EmptyProject>();
-afterAll(() => Promise.all(Array.from(facades.values(), (project) => project[Symbol.asyncDispose]())));
-
-/** Installs the facade once for each package manager. */
-async function facadeWith(manager: string): Promise<EmptyProject> {
-  const project = facades.get(manager) ?? (await projectWith('@k8sop/operator', manager));
-  facades.set(manager, project);
-  return project;
-}
+afterAll(() => project[Symbol.asyncDispose]());
 
 it("packing keeps a pnpm-workspace.yaml of the user's, and names the way out", async () => {
   await using project = await EmptyProject.create();
@@ -96,63 +39,15 @@ it("packing keeps a pnpm-workspace.yaml of the user's, and names the way out", a
   expect(readFileSync(join(project.folder, 'pnpm-workspace.yaml'), 'utf8')).toBe('packages: [mine]\n');
 });
 
-describe.each([
-  { manager: 'npm', flags: [], install: 'npm install' },
-  {
-    manager: 'pnpm',
+describe('the facade, installed with pnpm', { timeout: 300_000 }, () => {
+  facadeSteps(() => project, {
     flags: ['--ha'],
     install: `npx --yes ${packageManager} install --config.hoist=false`,
-  },
-])('the facade, installed with $manager', { timeout: 300_000 }, ({ manager, flags, install }) => {
-  let project: EmptyProject;
-
-  beforeAll(async () => {
-    project = await facadeWith(manager);
-  }, 300_000);
-
-  it('has one copy of each package, and not k8sop', () => {
-    expect(installedIn(project)).toEqual(names);
-  });
-
-  it('runs the examples of its README, and Raft with LevelDB', async () => {
-    const [operator, raft] = examplesOf(project, 'operator');
-    expect(await runExample(project, operator)).toMatchObject({ ...passed, stdout: "{ text: 'Hello, world' }\n" });
-    const onDisk = raft?.replace(
-      'withMemory(config.nodeId(ordinal)',
-      'withLevel(config.nodeId(ordinal), `data/${ordinal}`',
-    );
-    expect(await runExample(project, onDisk)).toMatchObject({ code: 0, stdout: expect.stringMatching(/^done$/m) });
-    expect(globSync('data/0/**/CURRENT', { cwd: project.folder })).toHaveLength(1);
-  });
-
-  describe('a project from its k8sop new', () => {
-    let outside: EmptyProject;
-    const folder = (): string => join(outside.folder, 'my-operator');
-
-    beforeAll(async () => {
-      outside = await EmptyProject.create();
-      await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', folder(), ...flags);
-      await mustRun(folder(), 'sh', '-c', `${install} --prefer-offline`);
-    }, 300_000);
-    afterAll(() => outside[Symbol.asyncDispose]());
-
-    it('installs one copy of each package, and not k8sop', () => {
-      expect(installedIn({ folder: folder() })).toEqual(names);
-    });
-
-    developmentSteps(folder, 'turns a WebApp into');
-    if (manager === 'npm') releaseSteps(folder);
+    projectSteps: (folder) => developmentSteps(folder, firstTest),
   });
 });
 
 describe('the separate packages', { timeout: 300_000 }, () => {
-  let project: EmptyProject;
-
-  beforeAll(async () => {
-    project = await facadeWith('pnpm');
-    await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', 'prom-client@^15', '@types/node@^24');
-  }, 300_000);
-
   it.each([
     { flags: ['--sample', 'manifests'], packages: ['apiserver', 'builders'] },
     { flags: ['--sample', 'replicated-kv'], packages: ['raft-core', 'raft-level'] },
@@ -210,22 +105,12 @@ describe('the separate packages', { timeout: 300_000 }, () => {
     expect(globSync('node_modules/.pnpm/@kubernetes*', { cwd: project.folder })).toEqual([]);
     expect(await readWithOidc(project, '@k8sop')).toEqual({ ...passed, stdout: 'default\n' });
   });
-
-  it("let a user's declarations name every type", async () => {
-    const library = await libraryOfEveryType(
-      project,
-      names.map((name) => `@k8sop/${name}`),
-    );
-    const { emitted, errors } = await emitLibrary(project, library);
-    expect(errors).toBe('');
-    expect(emitted).toContain('import("@k8sop/builders/k8s/apps/v1").V1Deployment');
-  });
 });
 
 it('the builders install without any other package, and run the first example of their README', {
   timeout: 300_000,
 }, async () => {
-  await using alone = await projectWith('@k8sop/builders');
+  await using alone = await projectWith(packed, '@k8sop/builders');
   expect(globSync('node_modules/{*,@*/*}/package.json', { cwd: alone.folder })).toEqual([
     'node_modules/@k8sop/builders/package.json',
   ]);
@@ -237,7 +122,7 @@ describe('raft-core with its store and transport', { timeout: 300_000 }, () => {
   let alone: EmptyProject;
 
   beforeAll(async () => {
-    alone = await projectWith('@k8sop/raft-core');
+    alone = await projectWith(packed, '@k8sop/raft-core');
   }, 300_000);
   afterAll(() => alone[Symbol.asyncDispose]());
 
