@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
 import { checkout, EmptyProject, mustRun, type Outcome, packageManager } from '../../cli/test/empty-project.ts';
 
-export const names = [
+export const names: readonly string[] = [
   'apiserver',
   'builders',
   'cli',
