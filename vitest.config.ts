@@ -12,7 +12,6 @@ const fast = [
   'packages/operator/test/children/adoption.test.ts',
   'packages/raft-level/test/conformance.test.ts',
   'packages/k8sop/test/guide-names.test.ts',
-  'apps/webapp-operator/test/*.test.ts',
 ];
 /** Real processes, Kubernetes binaries, installations and long waits. */
 const e2e = ['e2e/test/**/*.test.ts', 'e2e/models/**/*.e2e.test.ts', '{packages,apps}/*/{src,test}/**/*.e2e.test.ts'];

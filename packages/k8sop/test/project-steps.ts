@@ -16,7 +16,7 @@ import { runImageSteps } from './image-steps.ts';
 
 const slow = { timeout: 300_000 };
 
-/** The template's first test. The others take most of the time, and `npm test` runs them in `apps/webapp-operator`. */
+/** The template's first test. The others take most of the time, and the integration tier runs them in `apps/webapp-operator`. */
 export const firstTest = 'turns a WebApp into';
 
 /** `testName` selects some of the project's tests. */

@@ -2,7 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const lapses = 'test/paper/lapses.test.ts';
-const adaptive = 'test/paper/adaptive-timing.test.ts';
+const adaptive = 'test/paper/adaptive-timing.stress.test.ts';
 const changes = 'test/paper/timing-changes.test.ts';
 
 export const stallMutants: readonly Mutant[] = [
