@@ -86,11 +86,16 @@ export class RestorableCluster implements AsyncDisposable {
     await Promise.all(stops);
   }
 
-  /** Starts these replicas again on empty disks. */
-  async loseDisks(...ordinals: readonly number[]): Promise<void> {
+  /**
+   * Starts a majority of the replicas again on empty disks, and resolves once no replica knows a leader. Until its election timeout, a
+   * survivor rejects a recovery, and a surviving leader still replicates its log.
+   */
+  async loseMajority(...ordinals: readonly number[]): Promise<void> {
     await this.kill(...ordinals);
     for (const ordinal of ordinals) await rm(this.dataDir(ordinal), { recursive: true });
     await this.start(...ordinals);
+    const leaderIds = () => [...this.#running.values()].map(({ onDisk }) => onDisk.node.status()?.leaderId);
+    await vi.waitUntil(() => leaderIds().every((id) => id === 0), patience);
   }
 
   /** Resolves once every running replica has applied the write. */

@@ -149,7 +149,7 @@ describe.concurrent('whatever fails', { timeout: 180_000 }, () => {
     await using cluster = await RestorableCluster.start(group.client, 3);
     await cluster.put('a', 'kept');
     const { voters } = await cluster.record();
-    await cluster.loseDisks(0, 1);
+    await cluster.loseMajority(0, 1);
     await cluster.logged('the majority is lost');
     cluster.grants.length = 0;
 

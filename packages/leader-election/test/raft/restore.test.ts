@@ -54,7 +54,7 @@ describe.concurrent('k8sop-raft backup', { timeout: 180_000 }, () => {
     expect((await cluster.restore(0, old)).out).toContain(join(cluster.dataDir(0), 'corrupt-1'));
     expect(await cluster.nextGrant()).toMatchObject({ generation: 2, state: { a: 'old' } });
     const { stdout } = await runCommand(['backup', join(cluster.dataDir(0), 'corrupt-1')]);
-    await cluster.restore(0, stdout);
+    expect(await cluster.restore(0, stdout)).toMatchObject({ code: 0 });
     expect(await cluster.nextGrant()).toMatchObject({ generation: 3, state: { a: 'new' } });
   });
 
@@ -147,11 +147,11 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
 
   it("gives a new installation a generation after the backup's", async ({ expect }) => {
     await using source = await clusterWith(1, { a: '1' });
-    await source.restore(0, await source.backup());
+    expect(await source.restore(0, await source.backup())).toMatchObject({ code: 0 });
     await source.nextGrant();
     await using target = await clusterWith(1, {});
     const { clusterId } = await target.record();
-    await target.restore(0, await source.backup());
+    expect(await target.restore(0, await source.backup())).toMatchObject({ code: 0 });
     expect(await target.nextGrant()).toMatchObject({ generation: 3, state: { a: '1' } });
     expect(await target.record()).toMatchObject({ clusterId, generation: 3 });
   });
@@ -159,7 +159,7 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
   it('lets one of two concurrent restores win after all disks are lost', async ({ expect }) => {
     await using cluster = await clusterWith(3, { a: '1' });
     const backup = await cluster.backup();
-    await cluster.loseDisks(0, 1, 2);
+    await cluster.loseMajority(0, 1, 2);
     expect(await cluster.logged('the majority is lost')).toContain('k8sop-raft restore with a backup');
     expect((await cluster.restore(0)).err).toContain('no running replica has the state of generation 1');
     const results = await Promise.all([0, 1].map((ordinal) => cluster.restore(ordinal, backup)));
@@ -172,7 +172,7 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
 describe.concurrent('k8sop-raft recover --keep-state', { timeout: 180_000 }, () => {
   it('is the way out that the log of a lost majority gives, and says which writes can be lost', async ({ expect }) => {
     await using cluster = await clusterWith(3, { a: '1' });
-    await cluster.loseDisks(0, 1);
+    await cluster.loseMajority(0, 1);
     expect(await cluster.logged('the majority is lost')).toMatch(
       /keep the state of replica 2.*recover .* --keep-state"/,
     );
@@ -199,7 +199,7 @@ describe.concurrent('k8sop-raft recover --keep-state', { timeout: 180_000 }, () 
     await using cluster = await clusterWith(5, { a: '1' });
     await cluster.kill(3);
     await cluster.put('b', '2');
-    await cluster.loseDisks(0, 1, 2);
+    await cluster.loseMajority(0, 1, 2);
     await cluster.start(3);
     await cluster.logged('the majority is lost');
     expect((await cluster.restore(3)).err).toContain(
@@ -219,8 +219,8 @@ describe.concurrent('k8sop-raft recover --keep-state', { timeout: 180_000 }, () 
       const copyOf = (ordinal: number): string => `${cluster.dataDir(ordinal)}-copy`;
       await cluster.kill(0, 1);
       for (const ordinal of [0, 1]) await cp(cluster.dataDir(ordinal), copyOf(ordinal), { recursive: true });
-      await cluster.loseDisks(0, 1);
-      await cluster.restore(2);
+      await cluster.loseMajority(0, 1);
+      expect(await cluster.restore(2)).toMatchObject({ code: 0 });
       const recovered = await cluster.formed(2, 3);
       await cluster.overwrite({ intact: recovered, outdated: first }[fate]);
       await cluster.record(({ generation }) => generation === 2);
