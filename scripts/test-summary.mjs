@@ -1,27 +1,38 @@
-/** `test-summary.mjs REPORT…` prints the end of `.ci/run` from vitest's JSON reports: each tier's slowest files, and then the count of tests. */
+/**
+ * `test-summary.mjs REPORT…` prints the end of `.ci/run` from vitest's JSON reports: each tier's slowest files, each failure, and the
+ * count of tests. A truncated log thus still names the failures of an early tier.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
 const slowestCount = 10;
 
 let passed = 0;
-let failed = 0;
+const failures = [];
 for (const report of process.argv.slice(2)) {
   if (!existsSync(report)) {
-    console.log(`vitest did not write ${report}`);
-    failed += 1;
+    failures.push(`vitest did not write ${report}`);
     continue;
   }
   const run = JSON.parse(readFileSync(report, 'utf8'));
   printSlowest(report, run.testResults);
-  // A file that failed without a failed test (an import error, a crash) counts as one.
-  const broken = run.testResults.filter(
-    (file) => file.status === 'failed' && file.assertionResults.every((test) => test.status !== 'failed'),
-  );
   passed += run.numPassedTests;
-  failed += run.numFailedTests + broken.length;
+  failures.push(...run.testResults.filter(hasFailed).flatMap(failuresOf));
 }
-console.log(`${passed} passed, ${failed} failed`);
+for (const failure of failures) console.log(`FAILED ${failure.split('\n')[0]}`);
+console.log(`${passed} passed, ${failures.length} failed`);
+
+function hasFailed({ status }) {
+  return status === 'failed';
+}
+
+/** A file that failed without a failed test (an import error, a crash) counts as one failure. */
+function failuresOf({ name, message, assertionResults }) {
+  const path = relative('.', name);
+  const tests = assertionResults.filter(hasFailed);
+  if (tests.length === 0) return [`${path}: ${message}`];
+  return tests.map(({ fullName, failureMessages }) => `${path} > ${fullName}: ${failureMessages[0]}`);
+}
 
 /** A file's time runs from its first test to the end of its last, so it lacks the imports and `beforeAll`. */
 function printSlowest(report, files) {
