@@ -1,5 +1,5 @@
 // The settings of k8sop deploy, manifests, plan, migrate and uninstall. Commit this file, and keep secret values out of it.
-import { defineConfig } from 'k8sop';
+import { defineConfig } from '@k8sop/cli';
 
 export default defineConfig({
   operator: 'src/operator.ts',

@@ -44,7 +44,7 @@ export function builderReference(): string {
   return [
     '# Builders\n',
     '<!-- npm run fix generates this page from the sources. -->\n',
-    'Import builders from `k8sop/builders` or from [`@k8sop/builders`](../../packages/builders/README.md). Every method returns a new\n' +
+    'Import builders from [`@k8sop/builders`](../../packages/builders/README.md). Every method returns a new\n' +
       'builder, and `undefined` as an argument makes the call a no-op. `.set()`, `.edit()`, `.merge()` and `.patch()` reach the fields that\n' +
       'have no method.\n',
     `${names.map(link).join(',\n')}\n`,
@@ -63,7 +63,7 @@ function section({ name, description, example, rows, bases }: Builder, names: re
   });
   return [
     `## ${name}\n\n${description}\n`,
-    `\`\`\`ts\nimport { ${used.join(', ')} } from 'k8sop/builders';\n\n${withResultAssigned(example)};\n\`\`\`\n`,
+    `\`\`\`ts\nimport { ${used.join(', ')} } from '@k8sop/builders';\n\n${withResultAssigned(example)};\n\`\`\`\n`,
     ...(rows.length === 0 ? [] : [table(rows)]),
     ...(inherited.length === 0 ? [] : [`More methods: ${inherited.join(', ')}.\n`]),
   ].join('\n');

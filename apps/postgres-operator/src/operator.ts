@@ -1,5 +1,5 @@
 // The only module that connects to the server of the PG* variables. Tests and `npm run dev` never load it.
-import { LeaseElection } from 'k8sop';
+import { LeaseElection } from '@k8sop/operator';
 import { Pool } from 'pg';
 import { databases, type Sql } from './databases.ts';
 

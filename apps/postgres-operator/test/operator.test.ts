@@ -1,5 +1,5 @@
-import { Secret } from 'k8sop/builders';
-import { checkRecovery, type OperatorTest, testOperator } from 'k8sop/testing';
+import { Secret } from '@k8sop/builders';
+import { checkRecovery, type OperatorTest, testOperator } from '@k8sop/operator/testing';
 import { escapeIdentifier as id } from 'pg';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { Database, databases } from '../src/databases.ts';

@@ -1,5 +1,5 @@
-import { Deployment, Service } from 'k8sop/builders';
-import { checkRecovery, checkSpecs, testOperator } from 'k8sop/testing';
+import { Deployment, Service } from '@k8sop/builders';
+import { checkRecovery, checkSpecs, testOperator } from '@k8sop/operator/testing';
 import { expect, it } from 'vitest';
 import { operator, WebApp } from '../src/operator.ts';
 

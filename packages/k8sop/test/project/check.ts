@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { Deployment } from 'k8sop/builders';
-import { testOperator } from 'k8sop/testing';
+import { Deployment } from '@k8sop/builders';
+import { testOperator } from '@k8sop/operator/testing';
 import { operator, WebApp } from './operator.ts';
 
 await using t = await testOperator(operator, { within: '30s', serviceAccounts: true });
