@@ -1,5 +1,7 @@
 /** `StatusError`: an error response of the API server, with the server's message. */
 
+import { markErrorClass } from '../error-mark.ts';
+
 export interface StatusCause {
   readonly reason?: string;
   readonly message?: string;
@@ -36,6 +38,10 @@ export interface StatusErrorOptions {
 
 /** An error response of the API server. `code` is the HTTP status; test it with `isStatusError(error, 404)`. */
 export class StatusError extends Error {
+  static {
+    markErrorClass(this, 'StatusError');
+  }
+
   override readonly name = 'StatusError';
   readonly code: number;
   readonly reason: string;

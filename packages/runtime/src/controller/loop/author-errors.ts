@@ -1,10 +1,15 @@
 /** Errors that authors throw to control requeueing. Any other error is retried with backoff. */
 
 import type { GoDuration } from '@k8sop/builders/syntax';
+import { markErrorClass } from '../../error-mark.ts';
 import { type Duration, parseDuration } from '../duration.ts';
 
 /** Requeues the object after a delay of the author's choice; the failure count stays as it is. */
 export class RequeueError<D extends string = never> extends Error {
+  static {
+    markErrorClass(this, 'RequeueError');
+  }
+
   override readonly name = 'RequeueError';
   readonly afterMs: number;
 
@@ -16,5 +21,9 @@ export class RequeueError<D extends string = never> extends Error {
 
 /** An error that a retry cannot fix: the object is not reconciled again until it, a child or a watched object changes. */
 export class TerminalError extends Error {
+  static {
+    markErrorClass(this, 'TerminalError');
+  }
+
   override readonly name = 'TerminalError';
 }
