@@ -76,6 +76,37 @@ describe('informer', () => {
   const has = (informer: Informer<ConfigMap>, name: string): boolean =>
     informer.get({ namespace: 'default', name }) !== undefined;
 
+  describe('with a field selector, before the event of an own write', () => {
+    const key = { namespace: 'default', name: 'a' };
+    /** Returns the cached object with other metadata, as the response to a write whose event is late. */
+    const watchSelected = async () => {
+      await write('a');
+      const { informer } = informers.acquire({ kind: configMapKind, fieldSelector: 'metadata.name=a' });
+      await informer.waitForSync({ signal });
+      const held = informer.get(key) as ConfigMap;
+      const written = (metadata: object): ConfigMap => ({ ...held, metadata: { ...held.metadata, ...metadata } });
+      return { informer, held, written };
+    };
+
+    it('shows the write to an object that it holds', async () => {
+      const { informer, written } = await watchSelected();
+      informer.observeWrite(written({ resourceVersion: '900000' }));
+      expect(informer.get(key)?.metadata.resourceVersion).toBe('900000');
+    });
+
+    it('shows neither a successor of the same name, which the selector may exclude, nor its predecessor', async () => {
+      const { informer, written } = await watchSelected();
+      informer.observeWrite(written({ uid: 'successor', resourceVersion: '900000' }));
+      expect(informer.get(key)).toBeUndefined();
+    });
+
+    it('ignores a late response for a predecessor', async () => {
+      const { informer, held, written } = await watchSelected();
+      informer.observeWrite(written({ uid: 'predecessor', resourceVersion: '1' }));
+      expect(informer.get(key)).toBe(held);
+    });
+  });
+
   it('lists, then watches for changes, with old and new state', async () => {
     await write('a', { k: '1' });
     const { informer, changes } = await watchConfigMaps();
