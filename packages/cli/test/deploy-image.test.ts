@@ -225,6 +225,9 @@ describe('the check for secrets', () => {
   it.each<[string, Record<string, string>]>([
     ['docker', { '.dockerignore': '.env*\n!.env.production' }],
     ['docker', { '.dockerignore': '*\n!.*' }],
+    ['docker', { '.dockerignore': '*\n!**.production' }],
+    ['docker', { '.dockerignore': '*\n! ./**production\r\n' }],
+    ['buildah', { '.dockerignore': '**.production' }],
     ['docker', { '.dockerignore': '# .env.production' }],
     ['buildah', { '.dockerignore': '.env{,.production}' }],
     ['docker', { '.dockerignore': '.env.production{1}' }],
@@ -251,6 +254,7 @@ describe('the check for secrets', () => {
     { '.dockerignore': '.env*\n!.env.example', '.env.example': '' },
     { 'Containerfile.dockerignore': './.env.production' },
     { '.dockerignore': '.env.[^x]ro?uction' },
+    { '.dockerignore': '**.production' },
     { '.dockerignore': '.env.production\n.env(1)\n.env\\+', '.env(1)': '', '.env+': '' },
     { '.dockerignore': '**/.env*', 'src/package.json': '{}', 'src/.env': '' },
   ])('passes with %j', async (files) => {
