@@ -61,13 +61,15 @@ it('credentials that the server no longer accepts are reported as such', async (
   expect(remedy).toContain('restart the pod');
 });
 
-it('the permission to delete children must be declared with .uses(), because .owns() does not grant it', async () => {
+it('the permission to delete children must be declared with deletable: true, because a plain .owns() does not grant it', async () => {
   cluster.api.deny('admin', [{ verbs: ['delete'], resources: ['configmaps'] }]);
   const operator = webApps(async (ctx) => ctx.delete(ConfigMap, 'old')).owns(ConfigMap);
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
   const { remedy } = await running.log.logged(({ msg }) => msg === 'reconcile failed');
-  expect(remedy).toBe('to let the operator delete configmaps, declare it with .uses() and apply its manifests again');
+  expect(remedy).toBe(
+    'to let the operator delete configmaps, declare .owns({ kind: ConfigMap, deletable: true }) and apply its manifests again',
+  );
 });
 
 it('the event of a rejected role keeps the first missing permissions and the remedy, however many the server lists', async () => {

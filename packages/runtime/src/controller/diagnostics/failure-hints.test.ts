@@ -1,11 +1,13 @@
-import { ConfigMap, Deployment, Job, Secret } from '@k8sop/builders/kinds';
+import { ConfigMap, Deployment, Job, Secret, Service } from '@k8sop/builders/kinds';
 import { describe, expect, it } from 'vitest';
 import { StatusError } from '../../client/status-error.ts';
+import { kindsIn } from '../kinds-in.ts';
 import { hintFor } from './failure-hints.ts';
 
 const spec = {
   kind: { apiVersion: 'example.com/v1', kind: 'Site', plural: 'sites', namespaced: true },
-  owns: [{ kind: Deployment }],
+  owns: [{ kind: Deployment }, { kind: Service, deletable: true }],
+  ownedGroups: [kindsIn('plain.example.com'), { ...kindsIn('pruned.example.com'), deletable: true }],
   watches: [{ kind: ConfigMap, map: () => [] }],
   extraRequests: [
     { kind: Secret, verbs: ['get'] },
@@ -24,6 +26,8 @@ describe('a forbidden request', () => {
     'list resource "configmaps" in API group ""',
     'get resource "secrets" in API group ""',
     'delete resource "jobs" in API group "batch"',
+    'delete resource "services" in API group ""',
+    'delete resource "routes" in API group "pruned.example.com"',
   ])('does not suggest declaring it again: %s', (request) => {
     expect(hintFor403(request)).toMatch(/^the operator declares .*; if this persists/);
   });
@@ -35,6 +39,13 @@ describe('a forbidden request', () => {
     ['patch resource "deployments/scale" in API group "apps"', '.uses()'],
   ])('suggests declaring it: %s', (request, calls) => {
     expect(hintFor403(request)).toContain(`declare it with ${calls} and`);
+  });
+
+  it.each([
+    ['delete resource "deployments" in API group "apps"', 'Deployment'],
+    ['delete resource "routes" in API group "plain.example.com"', "kindsIn('plain.example.com')"],
+  ])('suggests deletable: true for an owned kind: %s', (request, kind) => {
+    expect(hintFor403(request)).toContain(`declare .owns({ kind: ${kind}, deletable: true }) and`);
   });
 
   it('has no hint while the API server lacks the role', () => {
