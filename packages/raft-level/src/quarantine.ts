@@ -20,7 +20,17 @@ export async function setAsideDataDirectory(directory: string): Promise<string> 
 
 /** The path of a quarantine folder that does not exist yet. */
 export async function nextQuarantine(directory: string): Promise<string> {
+  const last = (await quarantineNumbers(directory)).at(-1) ?? 0;
+  return join(directory, `corrupt-${last + 1}`);
+}
+
+/** The paths of the quarantine folders, the oldest first. */
+export async function quarantinesOf(directory: string): Promise<readonly string[]> {
+  return (await quarantineNumbers(directory)).map((number) => join(directory, `corrupt-${number}`));
+}
+
+async function quarantineNumbers(directory: string): Promise<readonly number[]> {
   const names = await readdir(directory);
-  const numbers = names.map((name) => Number(/^corrupt-(\d+)$/.exec(name)?.[1] ?? 0));
-  return join(directory, `corrupt-${Math.max(0, ...numbers) + 1}`);
+  const numbers = names.flatMap((name) => /^corrupt-(\d+)$/.exec(name)?.[1] ?? []).map(Number);
+  return numbers.sort((a, b) => a - b);
 }

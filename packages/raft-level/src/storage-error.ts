@@ -1,13 +1,16 @@
 /** Turns errors of the file system and LevelDB into the storage codes of raft-core. */
 import { RaftError } from '@k8sop/raft-core';
 
+const rejoinAdvice = '; quarantine it (its files are kept) and let the node rejoin as a new member';
+
 /** `STORAGE_CORRUPT`, naming the directory and what to do. Nothing is ever deleted to recover. */
 export function corrupt(directory: string, what: string, cause?: unknown): RaftError {
-  return new RaftError(
-    'STORAGE_CORRUPT',
-    `data directory ${directory} is corrupt: ${what}; quarantine it (its files are kept) and let the node rejoin as a new member`,
-    { cause },
-  );
+  return new RaftError('STORAGE_CORRUPT', `data directory ${directory} is corrupt: ${what}${rejoinAdvice}`, { cause });
+}
+
+/** The message of `corrupt` without its advice, which is for a node that starts. */
+export function corruptionOf({ message }: RaftError): string {
+  return message.replace(rejoinAdvice, '');
 }
 
 /**

@@ -3,9 +3,17 @@ import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { configurationOf, type Entry, type LogStore, type SnapshotRef } from '@k8sop/raft-core';
+import {
+  configurationOf,
+  type Entry,
+  type LogStore,
+  openMemoryLogStore,
+  restoreBackup,
+  type SnapshotRef,
+} from '@k8sop/raft-core';
 import { ClassicLevel } from 'classic-level';
 import { afterAll, describe, expect, it, vi } from 'vitest';
+import { type DataLoss, readDataDirectory } from '../src/backup/backup-data-directory.ts';
 import { decodeChecked, encodeChecked } from '../src/checksummed-line.ts';
 import { encodeEntry, encodeGeneration } from '../src/entry-codec.ts';
 import { formatLine, formatVersion } from '../src/format-version.ts';
@@ -208,6 +216,53 @@ describe('opening a data directory', () => {
     await store.append({ truncateFrom: 0, entries: [entry(6, 2)], commit: 5 }, { signal });
     await store[Symbol.asyncDispose]();
     expect(await reopen(directory)).toMatchObject({ state: { lastIndex: 6 } });
+  });
+});
+
+describe('backing up a corrupt data directory', () => {
+  /** Resolves with the indexes of the commands that a restore of the backup has in its log. */
+  async function restoredCommands(fault: Fault, onDataLoss?: (loss: DataLoss) => void): Promise<readonly number[]> {
+    const directory = await filled();
+    await fault(directory);
+    await using store = openMemoryLogStore({ uuid: 'restored' });
+    const write = async (backup: AsyncIterable<Uint8Array>): Promise<void> => {
+      await restoreBackup(backup, store, { id: 1, restoreId: 'restored', signal });
+    };
+    await readDataDirectory({ directory, spareFolder: memory, write, ...(onDataLoss && { onDataLoss }) });
+    const { firstIndex: from, lastIndex: to } = await store.load({ signal });
+    const entries = await store.read({ from, to, maxBytes: 1e6 }, { signal });
+    return entries.filter(({ type }) => type === 'command').map(({ index }) => index);
+  }
+
+  it.each<[string, Fault, number[]]>([
+    ['a lost tail', lose(5), [3, 4]],
+    ['a gap in the log', lose(4), [3]],
+    ['a changed entry', put(entryKey(4), lastByteChanged(encoded(entry(4, 2)))), [3]],
+    ['a falling term', putEntry(entry(4, 1)), [3]],
+    ["a term above the hard state's", putEntry(entry(5, 3)), [3, 4]],
+    ['a lost watermark', remove('meta/watermark'), [3, 4, 5]],
+    ['a lost truncation', inWatermark({ generation: 2 }), []],
+    ['a log that LevelDB cannot open', write('log/CURRENT', 'MANIFEST-999999\n'), []],
+  ])('keeps the snapshot and the intact entries after %s, and reports the loss', async (_, fault, commands) => {
+    const losses: DataLoss[] = [];
+    expect(await restoredCommands(fault, (loss) => losses.push(loss))).toEqual(commands);
+    const problem = expect.stringMatching(/k8sop-level-\w+ is corrupt/);
+    expect(losses).toEqual([{ problem, lastIndex: 2 + commands.length, knownTo: 5 }]);
+  });
+
+  it('reports no loss for an intact directory', async () => {
+    expect(await restoredCommands(all(), () => expect.unreachable())).toEqual([3, 4, 5]);
+  });
+
+  it('rejects a lost tail unless the caller accepts the loss', async () => {
+    await expect(restoredCommands(lose(5))).rejects.toThrow('the log ends at 4, 5 was acknowledged');
+  });
+
+  it.each<[string, Fault, string]>([
+    ['a lost snapshot', (directory) => rmSync(snapshotIn(directory)), noSnapshot],
+    ['a lost hard state', remove('meta/slot-a', 'meta/slot-b'), noHardState],
+  ])('rejects %s, and advises another replica', async (_, fault, problem) => {
+    await expect(restoredCommands(fault, () => {})).rejects.toThrow(`${problem}; back up the directory of another`);
   });
 });
 
