@@ -1,10 +1,11 @@
 /** `k8sop-raft backup`, `inspect FILE`, `restore` and `recover --keep-state`, against running nodes. */
-import { chmod, cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, cp, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { PassThrough } from 'node:stream';
+import { PassThrough, Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { StatusError } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
-import { assertPrivateFolder } from '../../src/raft/restore/control-socket.ts';
+import { assertPrivateFolder, controlSocketPath } from '../../src/raft/restore/control-socket.ts';
 import { NodeGroup } from './node-group.ts';
 import { type Interceptor, patience, RestorableCluster, runCommand } from './restorable-cluster.ts';
 
@@ -68,6 +69,18 @@ describe.concurrent('k8sop-raft backup', { timeout: 180_000 }, () => {
     expect(JSON.parse((await inspect(cluster, stdout, '--json')).out)).toMatchObject({ keys: 2, bytes: 4 });
   });
 
+  it('neither reads nor replaces the state of another replica that has taken its socket', async ({ expect }) => {
+    await using own = await clusterWith(1, { owner: 'own' });
+    await using other = await clusterWith(1, { owner: 'other' });
+    const backup = await own.backup();
+    const socket = await controlSocketPath(own.dataDir(0));
+    await rm(socket);
+    await symlink(await controlSocketPath(other.dataDir(0)), socket);
+    expect(await runCommand(['backup', own.dataDir(0)])).toMatchObject({ code: 1, stdout: Buffer.alloc(0) });
+    expect((await own.restore(0, backup)).err).toContain('serves another storage');
+    expect(await other.record()).toMatchObject({ generation: 1 });
+  });
+
   it('trusts no socket in a folder that other users can enter', async ({ expect }) => {
     const folder = join(group.directory, 'shared');
     await mkdir(folder);
@@ -95,9 +108,11 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
         code: 1,
         err: expect.stringMatching(`nothing was changed: .*${why}`),
       });
+      expect(await cluster.restore(0, file, [])).toMatchObject({ code: 1, out: '', err: expect.stringContaining(why) });
       expect(await inspect(cluster, file)).toMatchObject({ code: 1, err: expect.stringContaining(why) });
     }
     expect((await cluster.restore(0, Buffer.alloc(0))).err).toContain('the input is empty');
+    expect((await cluster.restore(0, Readable.from([]), [])).err).toContain('the input is empty');
     expect((await inspect(cluster, Buffer.alloc(0))).err).toContain('is empty');
     cluster.memoryLimitBytes = 360 * 2 ** 20;
     expect((await cluster.restore(0, backup)).err).toContain(
@@ -106,14 +121,26 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
     expect([await cluster.configMap.read(signal), await readdir(cluster.dataDir(0))]).toEqual(before);
   });
 
-  it('only says which writes are lost until it is confirmed', async ({ expect }) => {
+  it('prints the number of keys and the possible loss, and changes nothing until it is confirmed', async ({
+    expect,
+  }) => {
     await using cluster = await clusterWith(1, { a: '1' });
     expect(await cluster.restore(0, await cluster.backup(), [])).toMatchObject({
       code: 1,
-      out: expect.stringContaining('Every write after the backup is lost.'),
+      out: expect.stringMatching(/is complete, and holds 1 key with 2 B[^]*Every write after the backup is lost/),
       err: expect.stringContaining('run it again with --accept-data-loss'),
     });
     expect(await cluster.record()).toMatchObject({ generation: 1 });
+  });
+
+  it.for([
+    { step: 'a preview', flags: [] },
+    { step: 'a confirmed restore', flags: ['--accept-data-loss'] },
+  ])('reads its input to the end after $step has rejected it', async ({ flags }, { expect }) => {
+    await using cluster = await clusterWith(1, {});
+    const input = Readable.from(Array.from({ length: 200 }, () => Buffer.alloc(65_536, 'text')));
+    expect((await cluster.restore(0, input, flags)).err).toContain('this is not a Raft backup');
+    await expect(finished(input)).resolves.toBeUndefined();
   });
 
   it('rejects a second restore during an upload, and forgets an upload that was interrupted', async ({ expect }) => {

@@ -1,0 +1,87 @@
+/** Volumes that were copied file by file under writes: running nodes quarantine them, and `k8sop-raft` brings the map back. */
+import { cp, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, it } from 'vitest';
+import { NodeGroup } from './node-group.ts';
+import { RestorableCluster, runCommand } from './restorable-cluster.ts';
+
+const { signal } = new AbortController();
+const configMaps = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
+let group: NodeGroup;
+
+beforeAll(async () => {
+  group = await NodeGroup.open(0);
+});
+afterAll(() => group[Symbol.asyncDispose]());
+
+/** Writes the keys `early` and `late`, and leaves stopped replicas whose logs were copied between the two. */
+async function tear(cluster: RestorableCluster, ordinals: readonly number[]): Promise<void> {
+  const logs = ordinals.map((ordinal) => ({
+    log: join(cluster.dataDir(ordinal), 'log'),
+    copy: `${cluster.dataDir(ordinal)}-log`,
+  }));
+  await cluster.put('early', '1');
+  for (const { log, copy } of logs) await cp(log, copy, { recursive: true });
+  await cluster.put('late', '2');
+  await cluster.kill(...ordinals);
+  for (const { log, copy } of logs) {
+    await rm(log, { recursive: true });
+    await rename(copy, log);
+  }
+}
+
+async function deleteConfigMap({ name }: RestorableCluster): Promise<void> {
+  await group.client.delete(configMaps, { namespace: 'default', name: `raft-${name}` }, { signal });
+}
+
+describe.concurrent('volumes that were copied under writes', { timeout: 180_000 }, () => {
+  it('are backed up only with --accept-data-loss, which prints the missing entries', async ({ expect }) => {
+    await using cluster = await RestorableCluster.start(group.client, 1);
+    await tear(cluster, [0]);
+    const rejected = await runCommand(['backup', cluster.dataDir(0)]);
+    expect(rejected).toMatchObject({ code: 1, stdout: Buffer.alloc(0) });
+    expect(rejected.err).toMatch(/is corrupt: the log ends at .* run it again with --accept-data-loss\n$/);
+    const { code, err } = await runCommand(['backup', cluster.dataDir(0), '--accept-data-loss']);
+    expect(code).toBe(0);
+    expect(err).toMatch(/at (\d+), (\d+) was acknowledged. Its backup ends at index \1, and lacks .*\b\2, and any/);
+  });
+
+  it('are named to an empty replica, and restored with the logged command', async ({ expect }) => {
+    await using cluster = await RestorableCluster.start(group.client, 3);
+    await tear(cluster, [0, 1, 2]);
+    await rm(cluster.dataDir(0), { recursive: true });
+    await cluster.start(0, 1, 2);
+    await cluster.logged('Their logs have the command');
+    const folder = join(cluster.dataDir(1), 'corrupt-1');
+    await cluster.logged(`k8sop-raft backup '${folder}' --accept-data-loss`);
+    const { stdout } = await runCommand(['backup', folder, '--accept-data-loss']);
+    expect(await cluster.restore(0, stdout)).toMatchObject({ code: 0 });
+    await cluster.formed(2, 3);
+    expect((await cluster.nextGrant()).state).toEqual({ early: '1' });
+  });
+
+  it('wait for a confirmation if the ConfigMap is missing too, also after a restart', async ({ expect }) => {
+    await using cluster = await RestorableCluster.start(group.client, 1);
+    await tear(cluster, [0]);
+    await deleteConfigMap(cluster);
+    await cluster.start(0);
+    await cluster.kill(0);
+    cluster.lines.length = 0;
+    await cluster.start(0);
+    expect(await cluster.logged('an earlier cluster is quarantined')).toContain(join(cluster.dataDir(0), 'corrupt-1'));
+    expect(await cluster.configMap.read(signal)).toBeUndefined();
+    await cluster.configMap.vacate(signal);
+    expect((await cluster.nextGrant()).state).toEqual({});
+  });
+
+  it('need no confirmation if ctx.replicated was never written', async ({ expect }) => {
+    await using cluster = await RestorableCluster.start(group.client, 1);
+    await cluster.backup(); // leaves a snapshot of the empty map
+    const { clusterId } = await cluster.record();
+    await cluster.kill(0);
+    await rm(join(cluster.dataDir(0), 'meta/watermark'));
+    await deleteConfigMap(cluster);
+    await cluster.start(0);
+    expect((await cluster.formed(1, 1)).clusterId).not.toBe(clusterId);
+  });
+});
