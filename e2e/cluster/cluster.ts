@@ -116,13 +116,25 @@ export class Cluster implements AsyncDisposable {
 
   /** Copies the files of a claim to where `addLocalDisks` will find them. */
   async backUp(namespace: string, claim: string): Promise<void> {
-    const volume = await this.kubectl('get', 'pvc', claim, '-n', namespace, '--output=jsonpath={.spec.volumeName}');
-    await this.options.node?.asRoot('cp', '-a', `/var/lib/volumes/${volume}`, `/var/lib/volumes/${claim}`);
+    await this.options.node?.asRoot('cp', '-a', await this.#folderOf(namespace, claim), `/var/lib/volumes/${claim}`);
+  }
+
+  /** As `backUp`, but one file after the other, and only those that match the `tests` of find(1). */
+  async backUpFiles(namespace: string, claim: string, tests: readonly string[]): Promise<void> {
+    const [folder, target] = [await this.#folderOf(namespace, claim), `/var/lib/volumes/${claim}`];
+    const copy = ['-exec', 'cp', '-a', '--parents', '{}', target, ';'];
+    await this.options.node?.asRoot('mkdir', '-p', target);
+    await this.options.node?.asRoot('env', '-C', folder, 'find', '.', '-type', 'f', ...tests, ...copy);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#proxy.kill();
     await rm(this.scratch, { recursive: true, force: true });
+  }
+
+  async #folderOf(namespace: string, claim: string): Promise<string> {
+    const volume = await this.kubectl('get', 'pvc', claim, '-n', namespace, '--output=jsonpath={.spec.volumeName}');
+    return `/var/lib/volumes/${volume}`;
   }
 
   async #addVolumes(volumes: readonly Volume[]): Promise<void> {

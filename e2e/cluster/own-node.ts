@@ -37,6 +37,12 @@ export class OwnNode {
     await run(this.#script('image.sh', 'build', project, tag), { signal });
   }
 
+  /** Builds an image with a shell and kubectl, loads it into the nodes, and returns its name. */
+  async buildKubectlImage(signal: AbortSignal): Promise<string> {
+    await run(this.#script('image.sh', 'kubectl'), { signal });
+    return 'localhost/kubectl:1';
+  }
+
   /** The command, in the cluster's network namespace. */
   inNetwork(command: readonly string[]): readonly string[] {
     return this.#script('cluster.sh', 'run', ...command);

@@ -1,6 +1,7 @@
 /** The manual's backup, restore and recovery of `ctx.replicated`, with the commands of their page. */
 import assert from 'node:assert/strict';
 import { procedure } from '../../harness/procedure.ts';
+import { counter, firstCounter } from '../counter.ts';
 import { installDatabase } from '../database.ts';
 import { Install } from '../install.ts';
 import { deployRaft, loseVolumes, votersRecorded } from '../raft.ts';
@@ -8,13 +9,6 @@ import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
 const operating = (excerpt: string): string => procedure('how-to/operate-replicas.md', excerpt);
-
-/** The counter in `ctx.replicated` of the Database `v1`, as its latest reconcile wrote it. */
-async function counter({ cluster, objectNamespace }: Install): Promise<number> {
-  const path = `/api/v1/namespaces/${objectNamespace}/configmaps/v1`;
-  const { data } = await cluster.json<{ data: { count: string } }>('GET', path);
-  return Number(data.count);
-}
 
 /** Resolves with the counter from before the backup, which is higher than a new installation gets in a short time. */
 async function backUpUnderWrites(install: Install): Promise<number> {
@@ -24,14 +18,6 @@ async function backUpUnderWrites(install: Install): Promise<number> {
   assert.match(await install.paste(operating('backup > state.part'), install.build.project), /complete[^]*1 key with/);
   await traffic.verify();
   return before;
-}
-
-/** Creates the Database `v1`, and resolves with the counter of its first reconcile. */
-async function firstCounter(install: Install): Promise<number> {
-  const metadata = { name: 'v1', namespace: install.objectNamespace };
-  const database = { apiVersion: `${install.name}.example.com/v1`, kind: 'Database', metadata, spec: { size: 1 } };
-  await install.until('the Database is created', () => install.cluster.apply([database]).then(() => true));
-  return await install.until('the Database is reconciled', () => counter(install));
 }
 
 export const scenarios: readonly Scenario[] = [
