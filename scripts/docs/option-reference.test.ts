@@ -9,15 +9,33 @@ describe('the option reference', () => {
 
   it('describes each option', () => {
     expect(optionReference().match(/^.*\| *\|$/gm)).toBe(null);
+    expect(optionReference().match(/^### .*\n\n(#|\*\*Default)/gm)).toBe(null);
   });
 
-  it('reads the calls of a class that return it, with defaults', () => {
+  it('reads the calls of a class that return it, with their defaults and remarks', () => {
     const source = `class A {
-      /** How long. @default '5m' */
+      /**
+       * How
+       * long.
+       *
+       * Its danger.
+       * @default '5m'
+       * @example
+       * a.wait('1m');
+       * @remarks
+       * A rare case.
+       */
       wait(...longs: string[]): this {}
       /** Ends it. */
       run(): void {}
     }`;
-    expect(optionsOf(source, 'A')).toEqual([{ name: '.wait(...longs)', standard: "'5m'", meaning: 'How long.' }]);
+    expect(optionsOf(source, 'A')).toEqual([
+      {
+        name: '.wait(...longs)',
+        isCall: true,
+        standard: "'5m'",
+        meaning: ['How long.', 'Its danger.', 'A rare case.'],
+      },
+    ]);
   });
 });
