@@ -7,7 +7,8 @@
  * - Changes go before background work without starving it (`due-keys.ts`). Changes that arrive on standby go first, newest first.
  * - Among background work a higher priority goes first, but a key of priority −100 waits at most 5 s behind later arrivals of
  *   priority 0, because its score is fixed when it enters.
- * - The delay after failures grows per key and is not shortened by events.
+ * - The backoff after failures grows per key. An event reconciles a failing key 200 ms after its last failure at the earliest, and does not
+ *   wait for the backoff. If that reconcile fails too, the pending retry keeps its time, so events never lengthen the backoff (`backoff.ts`).
  * - A requeue at a time of day follows the wall clock, within a second of a suspend or a clock correction.
  *
  * Caveat: memory grows with the number of distinct keys that are queued, running or failing, which the number of
