@@ -1,6 +1,6 @@
 /** What a replica learns from a given StatefulSet. */
 import type { KubeClient } from '@k8sop/runtime';
-import { readReplicas, type ReplicaSet } from '../../src/raft/main-thread/wanted-replicas.ts';
+import { readReplicas, type ReplicaSet } from '../../src/raft/membership/wanted-replicas.ts';
 import type { SetState } from './stateful-set-rules.ts';
 
 const { signal } = new AbortController();

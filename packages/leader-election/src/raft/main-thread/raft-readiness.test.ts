@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeView } from '../protocol/raft-thread-protocol.ts';
 import { raftHealth, raftReadiness, type ReadinessFacts } from './raft-readiness.ts';
-import type { ReplicaSet } from './wanted-replicas.ts';
+import type { ReplicaSet } from '../membership/wanted-replicas.ts';
 
 const voter: NodeView = {
   role: 'follower',

@@ -9,8 +9,8 @@
 import type { CheckResult } from '@k8sop/runtime';
 import type { Outlook } from '../bootstrap/node-lifecycle.ts';
 import { type NodeView, stuckWriteMs } from '../protocol/raft-thread-protocol.ts';
-import { voterTarget } from '../raft-thread/membership-plan.ts';
-import { type ReplicaSet, wants } from './wanted-replicas.ts';
+import { voterTarget } from '../membership/membership-plan.ts';
+import { type ReplicaSet, wants } from '../membership/wanted-replicas.ts';
 
 export interface ReadinessFacts {
   readonly ordinal: number;

@@ -3,7 +3,7 @@
  * Any other number would also bring back a node that `remove` has removed.
  */
 import type { NodeId } from '@k8sop/raft-core';
-import { isWanted, type WantedReplicas } from '../raft-thread/membership-plan.ts';
+import { isWanted, type WantedReplicas } from '../membership/membership-plan.ts';
 
 export class Readmission {
   /** Asks to join until `excluded` aborts. Undefined unless the node has entered its cluster among listed peers. */

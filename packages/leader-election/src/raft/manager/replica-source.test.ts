@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import type { WantedReplicas } from '../raft-thread/membership-plan.ts';
+import type { WantedReplicas } from '../membership/membership-plan.ts';
 import { ReplicaSource } from './replica-source.ts';
 
 const replicas = (admitted: number, kept = admitted): WantedReplicas => ({

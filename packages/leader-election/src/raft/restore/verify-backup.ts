@@ -7,7 +7,7 @@ import { type Command, RaftError, type StateMachine, type WaitOptions } from '@k
 import { replayBackup } from '@k8sop/raft-core/internal';
 import { decodeCommand } from '../protocol/kv-command.ts';
 import { defaultMaxBytes, type MapSize } from '../protocol/map-size.ts';
-import { readImage, UnreadableMap } from '../raft-thread/kv-image.ts';
+import { readImage, UnreadableMap } from '../protocol/kv-image.ts';
 
 export interface BackupSummary extends MapSize {
   readonly generation: number;

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
 import { qualifiedName } from '../../object/owner-ref.ts';
-import { WriteLog } from '../report/write-log.ts';
+import { WriteLog } from '../reconcile-state/write-log.ts';
 import { AppliedManifests } from './applied-manifests.ts';
 import { WriteResults } from './write-results.ts';
 

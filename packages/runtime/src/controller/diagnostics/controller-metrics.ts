@@ -2,9 +2,9 @@
 
 import type { Metrics } from '../../metrics.ts';
 import type { QueueObserver } from '../../queue/work-queue.ts';
-import type { ReconcileResult } from '../loop/reconcile-outcome.ts';
+import type { ReconcileResult } from '../reconcile-state/reconcile-outcome.ts';
 import { appliesCounter, fencedWritesCounter, suppressedEventsCounter } from '../../write/write-metrics.ts';
-import type { ControllerSpec } from '../controller-spec.ts';
+import type { ControllerSpec } from '../contract/controller-spec.ts';
 
 /** The metrics that a controller records for its reconciles. */
 export interface ControllerMetrics {

@@ -10,7 +10,7 @@ import type { Logger } from '../../logger.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import { jitter, type Random } from '../../random.ts';
-import { type ControllerSpec, mayHoldUnseen, namespacesOf } from '../controller-spec.ts';
+import { type ControllerSpec, mayHoldUnseen, namespacesOf } from '../contract/controller-spec.ts';
 import { ownFinalizers } from './own-finalizers.ts';
 
 /** How often all objects are listed. */

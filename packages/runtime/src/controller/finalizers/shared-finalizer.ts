@@ -2,7 +2,7 @@
 import type { Change } from '../../cache/informer.ts';
 import type { Logger } from '../../logger.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import type { ControllerSpec } from '../controller-spec.ts';
+import type { ControllerSpec } from '../contract/controller-spec.ts';
 
 interface Ports {
   readonly spec: Pick<ControllerSpec, 'finalizer'>;

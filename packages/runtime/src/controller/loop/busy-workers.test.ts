@@ -3,7 +3,7 @@ import { type LogFields, silentLogger } from '../../logger.ts';
 import { WorkQueue } from '../../queue/work-queue.ts';
 import { seededRandom } from '../../random.ts';
 import { ManualClock } from '../../testing/manual-clock.ts';
-import { ActiveReconcile } from './active-reconcile.ts';
+import { ActiveReconcile } from '../reconcile-state/active-reconcile.ts';
 import { BusyWorkers } from './busy-workers.ts';
 
 function twoWorkers() {

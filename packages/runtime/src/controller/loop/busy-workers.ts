@@ -2,7 +2,7 @@
 import type { Clock, Timer } from '../../clock.ts';
 import type { Logger } from '../../logger.ts';
 import type { WorkQueue } from '../../queue/work-queue.ts';
-import type { ActiveReconcile } from './active-reconcile.ts';
+import type { ActiveReconcile } from '../reconcile-state/active-reconcile.ts';
 
 type Running = Pick<ActiveReconcile, 'key' | 'id' | 'ageMs'>;
 

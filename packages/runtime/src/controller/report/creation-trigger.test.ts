@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ControllerSpec } from '../controller-spec.ts';
+import type { ControllerSpec } from '../contract/controller-spec.ts';
 import { creationTrigger } from './creation-trigger.ts';
 
 const kind = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };

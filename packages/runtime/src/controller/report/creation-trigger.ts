@@ -1,8 +1,8 @@
 /** Whether creating an object that a reconcile has missed would trigger that reconcile again. Pure. */
 import { isSameKind } from '../../object/resource-kind.ts';
-import type { ControllerSpec, WatchedKind } from '../controller-spec.ts';
-import { includesKind } from '../kinds-in.ts';
-import type { EmptyRead } from './empty-reads.ts';
+import type { ControllerSpec, WatchedKind } from '../contract/controller-spec.ts';
+import { includesKind } from '../contract/kinds-in.ts';
+import type { EmptyRead } from '../reconcile-state/empty-reads.ts';
 
 /** `ifMapped`: the author's map function decides, and it needs the object. `ifChild`: only with the reconciled object as its owner. */
 export type CreationTrigger = 'always' | 'ifMapped' | 'ifChild' | 'never';

@@ -14,7 +14,7 @@
 import { type FieldChange, fieldName } from '../../object/field-changes.ts';
 import type { Trigger } from '../../queue/trigger.ts';
 import { fitPhrase, type ReportedLoop, titleOf } from './reconcile-report.ts';
-import type { WrittenObject } from './write-log.ts';
+import type { WrittenObject } from '../reconcile-state/write-log.ts';
 
 const childRounds = 10;
 const childExpiryMs = 300_000;

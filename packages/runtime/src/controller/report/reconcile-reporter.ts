@@ -4,13 +4,13 @@ import { drops, type Logger } from '../../logger.ts';
 import { describeFields, fieldName } from '../../object/field-changes.ts';
 import { formatKey, parseKey } from '../../object/object-key.ts';
 import type { QueueItem } from '../../queue/work-queue.ts';
-import type { ControllerSpec } from '../controller-spec.ts';
-import type { ActiveReconcile } from '../loop/active-reconcile.ts';
-import type { ReconcileOutcome } from '../loop/reconcile-outcome.ts';
+import type { ControllerSpec } from '../contract/controller-spec.ts';
+import type { ActiveReconcile } from '../reconcile-state/active-reconcile.ts';
+import type { ReconcileOutcome } from '../reconcile-state/reconcile-outcome.ts';
 import type { Sources } from '../sources/sources.ts';
 import { type CreationTrigger, creationTrigger } from './creation-trigger.ts';
 import { describeTrigger, type TriggeredObject } from './describe-trigger.ts';
-import type { EmptyRead } from './empty-reads.ts';
+import type { EmptyRead } from '../reconcile-state/empty-reads.ts';
 import type { LoopDetector } from './loop-detector.ts';
 import {
   describeAction,
@@ -23,7 +23,7 @@ import {
   type ReportedRead,
   titleOf,
 } from './reconcile-report.ts';
-import type { WrittenObject } from './write-log.ts';
+import type { WrittenObject } from '../reconcile-state/write-log.ts';
 
 /** A report with the old and new values, for `k8sop dev`. */
 export interface ReportWithValues {

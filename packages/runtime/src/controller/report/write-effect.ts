@@ -12,8 +12,8 @@ import { contentChanges, rollsPods, statusChanges } from '../../object/object-ch
 import { isNewerVersion } from '../../object/resource-version.ts';
 import type { FieldPath } from '../../write/own-change.ts';
 import { withFieldsOf } from './with-fields-of.ts';
-import type { EarlierState } from './seen-objects.ts';
-import type { WriteEffect } from './write-log.ts';
+import type { EarlierState } from '../reconcile-state/seen-objects.ts';
+import type { WriteEffect } from '../reconcile-state/write-log.ts';
 
 export interface Update {
   readonly subresource: string | undefined;

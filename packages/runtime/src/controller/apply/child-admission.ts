@@ -1,0 +1,148 @@
+/**
+ * Checks the existing object before each request of one child's apply, and makes the writes that have to precede that request. The object
+ * may show that the plan of the apply does not fit it; the apply then ends without having been sent.
+ */
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf } from '../../object/object-key.ts';
+import { isKept } from '../../object/owner-ref.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import type { ApplyRequest, ApplyResult } from '../../write/object-writer.ts';
+import type { ControllerSpec } from '../contract/controller-spec.ts';
+import type { FinalizerPorts } from '../finalizers/finalizer.ts';
+import { adoptFields } from './adopted-fields.ts';
+import type { BlockedReplacements } from '../child-deletion/blocked-replacements.ts';
+import type { ChildClaim, Takeover } from './child-claim.ts';
+import type { ChildReplacement } from '../child-deletion/child-replacement.ts';
+import type { FormerChildren } from '../ownership/former-children.ts';
+import type { Parent } from '../children/parent.ts';
+import type { ChildPlan } from './child-plan.ts';
+import type { GroupChildren } from '../children/group-children.ts';
+import type { InventoryWriter } from '../children/inventory-writer.ts';
+import { isKeptAfter } from '../ownership/keep-rules.ts';
+import type { KeptChildren } from '../children/kept-children.ts';
+import { type Actor, isOwn } from '../ownership/object-access.ts';
+
+export interface ChildAdmissionPorts extends FinalizerPorts {
+  readonly spec: ControllerSpec;
+  readonly replacement: ChildReplacement;
+  readonly blockedReplacements: BlockedReplacements;
+  readonly formerChildren: FormerChildren;
+}
+
+/** What the reconcile knows and records about its children. */
+export interface Children {
+  readonly claim: ChildClaim;
+  readonly inventory: InventoryWriter;
+  readonly groups: GroupChildren;
+  readonly kept: KeptChildren;
+}
+
+export interface PlannedChild extends ChildPlan {
+  readonly kind: ResourceKind;
+  /** The existing object, if a field manager in `.adoptFrom()` has written it. */
+  readonly inherited: KubeObject | undefined;
+}
+
+export type Checks = Pick<ApplyRequest<KubeObject>, 'admit' | 'isOwn' | 'mustRead' | 'supersedes'>;
+
+/** The existing object has an annotation `k8sop.dev/keep` that no cache had, or an orphan deletion of the owner has left it. */
+type Misfit = { readonly type: 'keptByHand'; readonly present: KubeObject } | { readonly type: 'orphaned' };
+
+export interface Applied {
+  readonly type: 'applied';
+  readonly object: KubeObject;
+  readonly takeover: Takeover | undefined;
+}
+
+export interface Rejected {
+  readonly type: 'rejected';
+  readonly rejection: unknown;
+  /** The object that was admitted last. */
+  readonly present: KubeObject | undefined;
+  readonly takeover: Takeover | undefined;
+}
+
+type ChildResult = Applied | Rejected | Misfit;
+
+export class ChildAdmission {
+  readonly actor: Actor;
+  readonly #ports: ChildAdmissionPorts;
+  readonly #parent: Parent;
+  readonly #children: Children;
+  readonly #child: PlannedChild;
+  #present: KubeObject | undefined;
+  #takeover: Takeover | undefined;
+  #misfit: Misfit | undefined;
+
+  constructor(ports: ChildAdmissionPorts, parent: Parent, children: Children, child: PlannedChild) {
+    this.#ports = ports;
+    this.#parent = parent;
+    this.#children = children;
+    this.#child = child;
+    this.actor = { ...children.claim.actor(child.claims), keeps: isKept(child.desired) };
+  }
+
+  /** Whether an apply may take the fields of `present`, although it lacks the owner's UID. */
+  readonly isOwn = (present: KubeObject): boolean => isOwn(present, this.actor);
+
+  /** Calls `send`, whose apply must have these checks. Never rejects. */
+  async run(send: (checks: Checks) => Promise<ApplyResult<KubeObject>>): Promise<ChildResult> {
+    const { inherited, mustRead } = this.#child;
+    try {
+      if (inherited !== undefined) await this.#takeOverFields(inherited);
+      const { object } = await send({ admit: (present) => this.#admit(present), isOwn: this.isOwn, mustRead });
+      return { type: 'applied', object, takeover: this.#takeover };
+    } catch (rejection) {
+      return this.#misfit ?? { type: 'rejected', rejection, present: this.#present, takeover: this.#takeover };
+    }
+  }
+
+  /** Lists the child in its owner's inventory, unless it is listed. */
+  async addToInventory(): Promise<void> {
+    const { kind, desired, inventory } = this.#child;
+    if (inventory === 'groups') await this.#children.groups.add(kind, keyOf(desired));
+    if (inventory === 'keys') await this.#children.inventory.add(kind, keyOf(desired));
+  }
+
+  async #takeOverFields(inherited: KubeObject): Promise<void> {
+    const { kind, desired } = this.#child;
+    const { owner, write } = this.#parent;
+    await this.#admit(inherited);
+    // The takeover removes the earlier manager, which was the proof of ownership.
+    if (this.#takeover === 'reclaimed') this.#ports.formerChildren.note(inherited, owner.metadata.uid);
+    const { finalizers } = desired.metadata;
+    await adoptFields(this.#ports, kind, inherited, this.actor, { ...write, finalizers });
+  }
+
+  /** The writer sends nothing after this has thrown. */
+  async #admit(present: KubeObject | undefined): Promise<void> {
+    this.#misfit = await this.#prepare(present);
+    if (this.#misfit !== undefined) throw new Error(`the apply does not fit its object: ${this.#misfit.type}`);
+  }
+
+  async #prepare(present: KubeObject | undefined): Promise<Misfit | undefined> {
+    const { spec, replacement, blockedReplacements } = this.#ports;
+    const { claim, kept } = this.#children;
+    const { kind, desired, keeps, onImmutable } = this.#child;
+    if (!keeps && present !== undefined && isKeptAfter(desired, present, spec)) return { type: 'keptByHand', present };
+    if (onImmutable !== 'fail' && present !== undefined) {
+      blockedReplacements.reportIfOverdue(present, this.#parent);
+      replacement.assertNotTerminating(present, this.#parent.owner);
+    }
+    this.#notePresent(present);
+    const taken = await claim.admit(kind, present, this.actor);
+    if (taken === 'orphaned') return { type: 'orphaned' };
+    this.#takeover = taken ?? this.#takeover;
+    if (keeps) await kept.keepContainersOf(kind, desired);
+    await this.addToInventory();
+    if (taken !== undefined && present !== undefined) await claim.replaceRestoredReference(kind, present);
+    return undefined;
+  }
+
+  #notePresent(present: KubeObject | undefined): void {
+    const before = this.#present;
+    if (present?.metadata.uid !== before?.metadata.uid) this.#takeover = undefined;
+    else if (before !== undefined) this.#ports.formerChildren.note(before); // the cache is behind
+    this.#present = present;
+  }
+}

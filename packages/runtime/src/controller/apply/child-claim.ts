@@ -1,0 +1,151 @@
+/** Enforces `accessTo` before each apply that is sent: finds out which other owners exist, and throws when the apply is not allowed. */
+import type { InformerRegistry } from '../../cache/informer-registry.ts';
+import type { KubeClient } from '../../client/kube-client.ts';
+import { readListed } from '../../client/live-list.ts';
+import { isObjectMissing, isOvertaken, isStatusError } from '../../client/status-error.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { formatKey, keyOf } from '../../object/object-key.ts';
+import { controllerRef, findControllerRef, isOwnedBy } from '../../object/owner-ref.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
+import { isOnlyApplierOf } from '../../write/field-set.ts';
+import type { ObjectWriter } from '../../write/object-writer.ts';
+import type { ControllerSpec } from '../contract/controller-spec.ts';
+import type { Parent } from '../children/parent.ts';
+import { canReference, type Holder, holdersOf } from '../ownership/child-ownership.ts';
+import { awaitsOwnFinalizer, type EarlierRunPorts, isEarlierRun, isOwnRun, waitForCollection } from './earlier-run.ts';
+import type { FormerChildren } from '../ownership/former-children.ts';
+import { type Access, accessTo, type Actor } from '../ownership/object-access.ts';
+import { adoptionRejected, ownerTaken } from '../ownership/ownership-errors.ts';
+
+export interface ChildClaimPorts extends EarlierRunPorts {
+  readonly spec: ControllerSpec;
+  readonly client: Pick<KubeClient, 'listPage'>;
+  readonly writer: Pick<ObjectWriter, 'jsonPatch'>;
+  readonly informers: Pick<InformerRegistry, 'all'>;
+  readonly formerChildren: FormerChildren;
+}
+
+/** How an existing object became a child. */
+export type Takeover = 'reclaimed' | 'adopted';
+
+export class ChildClaim {
+  readonly #ports: ChildClaimPorts;
+  readonly #parent: Parent;
+  readonly #goneOwners = new Set<string>();
+
+  constructor(ports: ChildClaimPorts, parent: Parent) {
+    this.#ports = ports;
+    this.#parent = parent;
+  }
+
+  /** This reconcile, as `accessTo` needs it. */
+  actor(claims?: Actor['claims']): Actor {
+    const { spec, formerChildren } = this.#ports;
+    return { spec, owner: this.#parent.owner, claims, goneOwners: this.#goneOwners, formerChildren };
+  }
+
+  /**
+   * Admits an apply as a child. `present`: the object before the write, undefined when it is to be created.
+   * Returns `orphaned` if `onDelete` applies a former child, which an orphan deletion has left.
+   * @throws RuntimeError `OWNER_TAKEN`, `ADOPTION_REJECTED`, `OBJECT_DELETED`
+   * @throws RequeueError while the finished Job or pod of a deleted owner has the name
+   */
+  async admit(
+    kind: ResourceKind,
+    present: KubeObject | undefined,
+    actor: Actor,
+  ): Promise<Takeover | 'orphaned' | undefined> {
+    const { owner, existence } = this.#parent;
+    if (present === undefined) {
+      await existence.assertExists();
+      return undefined;
+    }
+    const { holder, claim, write } = await this.#access(present, actor);
+    if (holder !== undefined) throw ownerTaken(present, holder, write);
+    if (claim === undefined) throw adoptionRejected({ kind, present, owner, fieldManager: actor.spec.fieldManager });
+    if (claim === 'orphaned') return claim;
+    if (claim === 'owned') return undefined;
+    // The cache may not show yet that the owner was deleted with its children orphaned, or that this child belongs to
+    // its successor.
+    await existence.confirm();
+    if (this.#waitsAt(present, actor)) waitForCollection(this.#ports, present, this.#parent);
+    return claim;
+  }
+
+  #waitsAt(present: KubeObject, actor: Actor): boolean {
+    const { fieldManager } = this.#ports.spec;
+    if (!isEarlierRun(present, actor) || awaitsOwnFinalizer(present, fieldManager)) return false;
+    return isOwnRun(present, fieldManager) || !this.#hasSiblingToReclaim(present);
+  }
+
+  /** Whether the deleted owner of `run` may have another child, which the garbage collector would delete while the reconcile waits. */
+  #hasSiblingToReclaim(run: KubeObject): boolean {
+    const { spec, informers } = this.#ports;
+    if (hasUncachedChildren(spec)) return true;
+    const uid = findControllerRef(run)?.uid ?? '';
+    const isReclaimable = (child: KubeObject): boolean =>
+      isOwnedBy(child, uid) && child.metadata.deletionTimestamp === undefined && !isEarlierRun(child, this.actor());
+    const caches = spec.owns.flatMap(({ kind }) => informers.all(kind));
+    const children = caches.flatMap((cache) => cache.byIndex('owner', uid));
+    return children.some((child) => child.metadata.uid !== run.metadata.uid && isReclaimable(child));
+  }
+
+  /** Admits an apply with `{ owned: false }`. @throws RuntimeError `OWNER_TAKEN` */
+  async admitUnowned(present: KubeObject | undefined): Promise<void> {
+    if (present === undefined || accessTo(present, this.actor()).write) return;
+    const { holder, write } = await this.#access(present, this.actor());
+    if (holder !== undefined) throw ownerTaken(present, holder, write);
+  }
+
+  async #access(present: KubeObject, actor: Actor): Promise<Access> {
+    for (const holder of holdersOf(present, actor.spec.kind)) {
+      if (holder.uid !== actor.owner.metadata.uid && !(await this.#exists(holder))) this.#goneOwners.add(holder.uid);
+    }
+    return accessTo(present, actor);
+  }
+
+  /** Before a takeover. An apply removes only references that its own manager wrote, and an object can have only one controller reference. */
+  async replaceRestoredReference(kind: ResourceKind, present: KubeObject): Promise<void> {
+    const { spec, writer } = this.#ports;
+    const { owner, write } = this.#parent;
+    const { ownerReferences = [], resourceVersion, namespace } = present.metadata;
+    const at = ownerReferences.findIndex(({ controller }) => controller === true);
+    if (at < 0 || !canReference(owner, namespace)) return;
+    const path = ['f:metadata', 'f:ownerReferences', `k:${JSON.stringify({ uid: ownerReferences[at]?.uid })}`];
+    if (isOnlyApplierOf(present, path, spec)) return;
+    const operations = [
+      { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },
+      { op: 'replace', path: `/metadata/ownerReferences/${at}`, value: controllerRef(owner) },
+    ] as const;
+    // If the object has changed or is gone, the apply that follows fails its own precondition and admits the object again.
+    await writer.jsonPatch(kind, keyOf(present), operations, write).catch((error: unknown) => {
+      if (!isOvertaken(error) && !isObjectMissing(error)) throw error;
+    });
+  }
+
+  /** A holder counts as gone only when the server has no object of its name: one with another UID may have been restored with the child. */
+  async #exists({ uid, key }: Holder): Promise<boolean> {
+    const { kind } = this.#ports.spec;
+    const { owner, write } = this.#parent;
+    const informers = this.#ports.informers.all(kind);
+    if (key === undefined) return true; // of another kind: its controller or garbage collection handles the child
+    if (key === 'unknown')
+      return informers.some((informer) => informer.list().some(({ metadata }) => metadata.uid === uid));
+    if (formatKey(key) === formatKey(keyOf(owner))) return false; // the owner had a predecessor of the same name
+    if (informers.some((informer) => informer.get(key) !== undefined)) return true;
+    try {
+      return (await readListed(this.#ports.client, kind, key, write.signal)) !== undefined;
+    } catch (error) {
+      if (isStatusError(error, 403) || isStatusError(error, 404)) return true;
+      throw error;
+    }
+  }
+}
+
+/** Children in the groups of `kindsIn`, and those of a kind that only `.uses()` declares, may be in no cache. */
+function hasUncachedChildren({ ownedGroups, usedGroups = [], extraRequests = [] }: ControllerSpec): boolean {
+  const applies = [...usedGroups, ...extraRequests].some(
+    ({ verbs, subresource }) => verbs.includes('patch') && subresource === undefined,
+  );
+  return ownedGroups !== undefined || applies;
+}
