@@ -78,4 +78,5 @@ jobs:
       - run: >
           "$RUNNER_TEMP/osv/bin/osv-scanner" scan source
           --lockfile dist/bundled.cdx.json
+          --lockfile packages/operator/dist/bundled.cdx.json
           --lockfile packages/runtime/dist/parts/bundled.cdx.json
