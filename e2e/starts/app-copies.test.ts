@@ -32,7 +32,10 @@ async function installCopy(app: string): Promise<string> {
   const filter = (path: string): boolean => !['node_modules', 'pnpm-workspace.yaml'].includes(basename(path));
   await cp(join(checkout, 'apps', app), folder, { recursive: true, filter });
   const readme = await readFile(join(folder, 'README.md'), 'utf8');
-  await cp(await filesOf(String(/npm run pack[^`]*/.exec(readme))), folder, { recursive: true, filter });
+  await cp(await filesOf(String(/npm run pack[^`]*/.exec(readme))), join(folder, 'packed'), {
+    recursive: true,
+    filter,
+  });
   await mustRun(folder, 'sh', '-c', String(/^npm install .*/m.exec(readme)));
   return folder;
 }

@@ -116,7 +116,7 @@ it('replaces an operator and gives way to it again, with no pod template changed
   // The project, in place of that of `k8sop new`.
   const generate = step('types --own');
   await run(`mkdir src; sed s,gen/,, '${fixtures}/successor.ts' >src/operator.ts`);
-  await run(step('> crd.yaml').replace(/npx k8sop new.*/, generate));
+  await run(step('> crd.yaml').replace(/npm run create.*/, generate));
   await project.configure({ operator: 'src/operator.ts' });
   const plan = await run(step('k8sop plan')).catch(String);
   const removals = [...plan.matchAll(/kubectl (delete|patch) .*/g)].map(([command]) => command);

@@ -1,18 +1,16 @@
-import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { defineConfig } from 'tsup';
 import { packageBuild } from '../../scripts/release/package-build.ts';
 
 const folder = import.meta.dirname;
 
-/** The samples of `k8sop new`. Their links to the manual become plain text. */
+/** The samples of `k8sop new`. */
 function copySamples(): void {
   const copy = join(folder, 'dist/apps');
   const filter = (path: string): boolean => !/^(node_modules|dist|\.turbo)$|\.tgz$/.test(basename(path));
   rmSync(copy, { recursive: true, force: true });
   cpSync(join(folder, '../../apps'), copy, { recursive: true, filter });
-  for (const readme of globSync('*/README.md', { cwd: copy }).map((path) => join(copy, path)))
-    writeFileSync(readme, readFileSync(readme, 'utf8').replaceAll(/\[([^\]]*)\]\(\.\.\/[^)]*\)/g, '$1'));
 }
 
 export default defineConfig(

@@ -10,7 +10,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { pnpmSettings } from '../../packages/cli/src/commands/separate-packages.ts';
-import { buildPackages, type Package, pack, packedName, publishedPackages, root } from '../packages.ts';
+import { buildPackages, type Package, packedName, publishedPackages, root } from '../packages.ts';
+import { packPackage } from './pack-package.ts';
 
 try {
   const { values } = parseArgs({
@@ -48,7 +49,7 @@ function packInto(folder: string, packages: readonly Package[]): void {
   }
   for (const one of packages) {
     console.error(`Packing ${one.name} ${one.version}…`);
-    print(pack(one, folder));
+    print(packPackage(one, folder));
   }
 }
 

@@ -1,8 +1,8 @@
-/** The manual and the template name packed files, such as `k8sop-1.2.3.tgz`, which `changeset version` does not know. */
+/** The manual names packed files, such as `k8sop-1.2.3.tgz`, which `changeset version` does not know. */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const mentions = ['README.md', 'docs/**/*.md', 'packages/*/README.md', 'apps/*/package.json'];
+const mentions = ['README.md', 'docs/**/*.md', 'packages/*/README.md'];
 const versionInFileName = /(?<=k8sop[-a-z]*-)\d+\.\d+\.\d+(?=\.tgz)/g;
 
 /** The files that name a packed file of another version than `wanted`. */

@@ -12,7 +12,8 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildPackages, pack, publishedPackages, root, runQuietly } from '../packages.ts';
+import { buildPackages, publishedPackages, root, runQuietly } from '../packages.ts';
+import { packPackage } from './pack-package.ts';
 import { outdatedLibraries } from './outdated-libraries.ts';
 import { filesWithOtherVersion, renamePackedFiles } from './packed-file-names.ts';
 
@@ -55,7 +56,7 @@ async function release(isReal: boolean, skipsTests: boolean): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'k8sop-release-'));
   try {
     // Packs all before it publishes any, so that a failed build publishes nothing.
-    const files = publishedPackages().map((one) => ({ id: `${one.name}@${version}`, file: pack(one, folder) }));
+    const files = publishedPackages().map((one) => ({ id: `${one.name}@${version}`, file: packPackage(one, folder) }));
     for (const { id, file } of files) {
       const publish = ['publish', file, '--access=public', '--loglevel=error'];
       if (!isReal) {

@@ -14,8 +14,8 @@ const files = {
   'tsconfig.json': '{ "compilerOptions": { "types": [] }, "files": ["src/greeting.ts"] }',
   'k8sop.config.ts': `export default { env: { PATH: '/bin', DOMAIN: 'production' }, targets: { eu: { env: { REGION: 'eu' }, envFrom: [{ secretRef: { name: 'keys' } }] } } };`,
   'src/greeting.ts': "export const greeting: string = 'hello';",
-  'src/operator.ts': `import { customResource, Operator, Type } from 'k8sop';
-    import { Container, Deployment, Secret } from 'k8sop/builders';
+  'src/operator.ts': `import { customResource, Operator, Type } from '@k8sop/operator';
+    import { Container, Deployment, Secret } from '@k8sop/builders';
     import { greeting } from './greeting.ts';
     const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}) });
     export const operator = new Operator(Site).owns(Deployment).uses(Secret, ['get']).validate(() => undefined)
@@ -104,8 +104,8 @@ it.each([
   "masks a Secret's value in log lines, on stderr and in %s, and keeps short names",
   async (_, statement) => {
     const folder = await createProject();
-    const source = `import { Condition, Conditions, customResource, Operator, RequeueError, Type } from 'k8sop';
-    import { Secret } from 'k8sop/builders';
+    const source = `import { Condition, Conditions, customResource, Operator, RequeueError, Type } from '@k8sop/operator';
+    import { Secret } from '@k8sop/builders';
     const status = Type.Object({ conditions: Type.Optional(Conditions()) });
     const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site', spec: Type.Object({}), status });
     export const operator = new Operator(Site).uses(Secret, ['get']).reconcile(async (ctx) => {

@@ -17,7 +17,7 @@ export class DevSession implements AsyncDisposable {
   /** `command`: the arguments of Node up to the command `k8sop`. */
   constructor(
     folder: string,
-    command: readonly string[] = ['node_modules/k8sop/dist/bin/k8sop.js'],
+    command: readonly string[] = ['node_modules/@k8sop/cli/dist/bin/k8sop.js'],
     ...options: string[]
   ) {
     this.#folder = folder;

@@ -60,9 +60,9 @@ export class EmptyProject implements AsyncDisposable {
     return cp(from, this.folder, { recursive: true });
   }
 
-  /** Packs the checkout into the project. Returns the files' names. */
+  /** Packs the checkout's `k8sop` into the project. Returns the files' names. */
   async pack(): Promise<readonly string[]> {
-    await pnpm(checkout, 'pack', '--pack-destination', this.folder);
+    await mustRun(checkout, 'npm', 'run', 'pack', '--', '--out', this.folder);
     return globSync('*.tgz', { cwd: this.folder }).sort();
   }
 

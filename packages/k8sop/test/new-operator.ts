@@ -11,7 +11,9 @@ import { startApiServer } from '@k8sop/apiserver';
 import { expect } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
+import { onAllInOne } from '../../cli/src/commands/all-in-one.ts';
 import { checkout, type EmptyProject, mustRun, type Outcome, run } from '../../cli/test/empty-project.ts';
+import { deadLinksOf } from './dead-links.ts';
 
 export const fromHere: NodeJS.Require = createRequire(import.meta.url);
 
@@ -21,7 +23,7 @@ const compiler = program('typescript-7', 'bin/tsc');
 /** The commands of the README's shell block that starts a project, without comments. */
 export async function quickStart(): Promise<string> {
   const blocks = codeBlocks(await readFile(join(checkout, 'README.md'), 'utf8'));
-  const { code } = blocks.find((block) => block.code.startsWith('npm run new')) ?? { code: '' };
+  const { code } = blocks.find((block) => block.code.startsWith('npm run create')) ?? { code: '' };
   return code.replaceAll(/ +#.*$/gm, '').trim();
 }
 
@@ -33,13 +35,20 @@ export async function compile(folder: string): Promise<string> {
 /** The expected result of `compile` for a new operator. */
 export const onlyVitestMissing = expect.stringMatching(/^test.*Cannot find module 'vitest'.*\n$/) as string;
 
+/** Gives a project on `k8sop` the README's operator, and the guide's test of it. */
+export async function copyExample(project: EmptyProject): Promise<void> {
+  for (const file of ['operator.ts', 'check.ts'])
+    await project.write(file, onAllInOne(file, await readFile(join(import.meta.dirname, 'project', file), 'utf8')));
+}
+
 /** Shows that a build from git has the modules, commands and template. Resolves with the output of `k8sop dev`. */
 export async function useInstalled(project: EmptyProject): Promise<string> {
-  await project.copy(join(import.meta.dirname, 'project'));
+  await copyExample(project);
   await mustRun(project.folder, process.execPath, 'check.ts');
   await mustRun(project.folder, 'node_modules/.bin/k8sop', 'new', 'my-operator');
   const folder = join(project.folder, 'my-operator'); // it finds the package in the folder above
   expect(await compile(folder)).toEqual(onlyVitestMissing);
+  expect(deadLinksOf(join(project.folder, 'node_modules/k8sop/README.md'))).toEqual([]);
   return await mustRun(folder, 'npm', 'run', 'dev', '--', '--once');
 }
 

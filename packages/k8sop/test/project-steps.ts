@@ -50,10 +50,12 @@ export function developmentSteps(folder: () => string, testName = '.'): void {
 
 /** For a project that npm has installed, as the Containerfile needs, and that uses a Lease, as a bundle needs. */
 export function releaseSteps(folder: () => string): void {
-  it("reconciles in its image, which has the manual's k8sop-raft and no separate tools", slow, async () => {
+  it('reconciles in its image, which has the command k8sop-raft, no separate tools and no manual', slow, async () => {
     await using image = await EmptyProject.create();
     await runImageSteps(folder(), image.folder);
-    expect(globSync('node_modules/{@k8sop/apiserver,@k8sop/cli,vitest}', { cwd: image.folder })).toEqual([]);
+    expect(
+      globSync('node_modules/{@k8sop/apiserver,@k8sop/cli,vitest,@k8sop/*/docs,k8sop/docs}', { cwd: image.folder }),
+    ).toEqual([]);
     const manual = await readFile(join(checkout, 'docs/how-to/operate-replicas.md'), 'utf8');
     const commands = Array.from(manual.matchAll(/(?<=kubectl exec \S+ --[\s\\]+)\w.*k8sop-raft\S* \w+/g), String);
     expect(commands.join()).toMatch(/status.*recover/);

@@ -4,14 +4,13 @@ import { join } from 'node:path';
 import type { Manifests } from '@k8sop/builders';
 import { expect, it, onTestFinished } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
-import { onSeparatePackages } from '../../cli/src/commands/separate-packages.ts';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
 const blocks = codeBlocks(read('../../../README.md'));
 const first = (language: string): string => blocks.find((block) => block.language === language)?.code ?? '';
 
-it('the first example is the tested operator, with the imports of the separate packages', () => {
-  expect(first('ts')).toBe(onSeparatePackages('operator.ts', read('project/operator.ts')));
+it('the first example is the tested operator', () => {
+  expect(first('ts')).toBe(read('project/operator.ts'));
 });
 
 it('the added line turns the first example into a StatefulSet of three replicas', async () => {

@@ -1,5 +1,6 @@
 /** Packs the `@k8sop/*` packages, and installs them outside the checkout with the README's commands. */
 import { globSync, readFileSync, realpathSync } from 'node:fs';
+import { cp, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { codeBlocks } from '../../../scripts/docs/markdown.ts';
@@ -55,11 +56,46 @@ export async function packSeparately(): Promise<EmptyProject> {
 /** A project with all packed files, after the README's command for one package. */
 export async function projectWith(packed: EmptyProject, name: string, manager = 'npm'): Promise<EmptyProject> {
   const project = await EmptyProject.create();
-  await project.copy(packed.folder);
-  const command = `${installCommand(name)} --prefer-offline`;
-  const forPnpm = command.replace('npm install', `npx --yes ${packageManager} add`);
-  await mustRun(project.folder, 'sh', '-c', manager === 'npm' ? command : forPnpm);
+  await cp(packed.folder, join(project.folder, 'packed'), { recursive: true });
+  await rename(join(project.folder, 'packed/pnpm-workspace.yaml'), join(project.folder, 'pnpm-workspace.yaml'));
+  await runWith(manager, project.folder, installCommand(name));
   return project;
+}
+
+/** Runs shell commands that are written for npm. */
+async function runWith(manager: string, folder: string, commands: string): Promise<void> {
+  const install = manager === 'npm' ? 'npm install' : `npx --yes ${packageManager} add`;
+  await mustRun(folder, 'sh', '-ec', commands.replaceAll('npm install', `${install} --prefer-offline`));
+}
+
+/** The packed files that match `pattern`, as the release 99.0.0. */
+export async function nextRelease(packed: EmptyProject, pattern: string): Promise<EmptyProject> {
+  const next = await EmptyProject.create();
+  const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
+  for (const file of globSync(pattern, { cwd: packed.folder })) {
+    await using unpacked = await EmptyProject.create();
+    await unpacked.write('entries', await mustRun(unpacked.folder, 'tar', '-tzf', join(packed.folder, file)));
+    await mustRun(unpacked.folder, 'tar', '-xzf', join(packed.folder, file));
+    const manifest = readFileSync(join(unpacked.folder, 'package/package.json'), 'utf8');
+    await unpacked.write('package/package.json', manifest.replaceAll(`"${version}"`, '"99.0.0"'));
+    await mustRun(unpacked.folder, 'tar', '-czf', join(next.folder, file.replace(version, '99.0.0')), '-T', 'entries');
+  }
+  return next;
+}
+
+/** Runs the commands of the upgrade page with the files of `next`. */
+export async function upgrade({ folder }: EmptyProject, next: EmptyProject, manager: string): Promise<void> {
+  const [block] = codeBlocks(readFileSync(join(checkout, 'docs/how-to/upgrade-k8sop.md'), 'utf8'));
+  await runWith(manager, folder, String(block?.code).replace('../k8sop/packed .', `${next.folder} packed`));
+}
+
+/** The versions of the `@k8sop/*` packages that the project imports, and of the copies that these import. */
+export function versionsIn({ folder }: { readonly folder: string }): readonly string[] {
+  const imported = globSync(join(folder, 'node_modules/@k8sop/*')).map((path) => realpathSync(path));
+  const manifests = imported.flatMap((path) =>
+    globSync(['../*/package.json', 'node_modules/@k8sop/*/package.json'].map((pattern) => join(path, pattern))),
+  );
+  return [...new Set(manifests.map((file): string => JSON.parse(readFileSync(file, 'utf8')).version))];
 }
 
 interface NewProject {
