@@ -1,9 +1,10 @@
 /**
- * The project that the pods run: the template of `k8sop new` from a packed file, with the modules of `operators/` in place of its
+ * The project that the pods run: the template of `k8sop new` from packed files, with the modules of `operators/` in place of its
  * operator. The environment variable `OPERATOR` selects one, so one image serves all scenarios.
  */
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { onAllInOne } from '../../packages/cli/src/commands/all-in-one.ts';
 import { run } from './shell.ts';
 
 /** The release whose installations this version must update, and roll back to. */
@@ -19,16 +20,28 @@ const selector = "export const { operator } = await import(`./operators/${proces
 /** `Install` passes its settings in this variable. */
 const settings = " ...JSON.parse(process.env['SETTINGS'] ?? '{}'),";
 
-/** Packs the working tree, and writes the project `folder/current`. */
+/** Packs the `@k8sop/*` packages of the working tree, and writes the project `folder/current`. */
 export async function writeCurrentProject(folder: string, signal: AbortSignal): Promise<void> {
-  const packed = await run([process.execPath, 'scripts/release/pack.ts', '--out', folder], { cwd: root, signal });
-  await writeProject(
-    folder,
-    'current',
-    resolve(root, packed.trim()),
-    [...(await readdir(operators)), ...Object.keys(samples)],
+  const files = await pack(await emptied(join(folder, 'packed')), ['--separate'], signal);
+  const modules = [...(await readdir(operators)), ...Object.keys(samples)];
+  await writeProject(join(folder, 'current'), { files, modules, isAllInOne: false }, signal);
+}
+
+/** Packs `k8sop` from the working tree, and writes the project `folder/all-in-one`. */
+export async function writeAllInOneProject(folder: string, signal: AbortSignal): Promise<void> {
+  const files = await pack(folder, [], signal);
+  await writeProject(join(folder, 'all-in-one'), { files, modules: ['database.ts'], isAllInOne: true }, signal);
+}
+
+async function pack(out: string, flags: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+  const output = await run([process.execPath, 'scripts/release/pack.ts', ...flags, '--out', out], {
+    cwd: root,
     signal,
-  );
+  });
+  return output
+    .split('\n')
+    .filter((line) => line.endsWith('.tgz'))
+    .map((file) => resolve(root, file));
 }
 
 /** Writes the project `folder/previous`. It builds that release from the history, unless `packed` is its packed file. */
@@ -37,7 +50,8 @@ export async function writePreviousProject(
   packed: string | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  await writeProject(folder, 'previous', packed ?? (await packPrevious(folder, signal)), ['database.ts'], signal);
+  const files = [packed ?? (await packPrevious(folder, signal))];
+  await writeProject(join(folder, 'previous'), { files, modules: ['database.ts'], isAllInOne: true }, signal);
 }
 
 async function packPrevious(folder: string, signal: AbortSignal): Promise<string> {
@@ -49,19 +63,30 @@ async function packPrevious(folder: string, signal: AbortSignal): Promise<string
   return resolve(cwd, output.trim().split('\n').at(-1) ?? '');
 }
 
+interface Contents {
+  /** The packed files. */
+  readonly files: readonly string[];
+  /** The names of the operators' modules. */
+  readonly modules: readonly string[];
+  readonly isAllInOne: boolean;
+}
+
 async function writeProject(
-  folder: string,
-  name: string,
-  packed: string,
-  modules: readonly string[],
+  project: string,
+  { files, modules, isAllInOne }: Contents,
   signal: AbortSignal,
 ): Promise<void> {
   // Image builds have no network: they install from this cache.
-  const install = ['npm', 'install', '--cache', join(folder, 'npm-cache'), '--omit-lockfile-registry-resolved=false'];
-  const project = join(folder, name);
+  const install = [
+    'npm',
+    'install',
+    '--cache',
+    join(project, '../npm-cache'),
+    '--omit-lockfile-registry-resolved=false',
+  ];
   const launcher = await emptied(`${project}-launcher`);
-  await writeFile(join(launcher, 'package.json'), JSON.stringify({ dependencies: { k8sop: `file:${packed}` } }));
-  await run(install, { cwd: launcher, signal });
+  await writeFile(join(launcher, 'package.json'), '{}');
+  await run([...install, ...files], { cwd: launcher, signal });
   await rm(project, { recursive: true, force: true });
   await run([join(launcher, 'node_modules/.bin/k8sop'), 'new', project], { cwd: launcher, signal });
   await mkdir(join(project, 'src/operators'));
@@ -70,8 +95,8 @@ async function writeProject(
   await writeFile(join(project, 'k8sop.config.ts'), config.replace('defineConfig({', `$&${settings}`));
   for (const module of modules) {
     const source = await readFile(samples[module] ?? join(operators, module), 'utf8');
-    const adapted = source.replaceAll(/(?<=from ')(@k8sop\/operator|typebox)(?=')/g, 'k8sop');
-    await writeFile(join(project, 'src/operators', module), adapted.replaceAll("from '@k8sop/", "from 'k8sop/"));
+    const adapted = source.replace("from 'typebox'", "from '@k8sop/operator'");
+    await writeFile(join(project, 'src/operators', module), isAllInOne ? onAllInOne(module, adapted) : adapted);
   }
   await run(install, { cwd: project, signal });
 }

@@ -50,6 +50,18 @@ export const scenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'raft-all-in-one',
+    usesAllInOne: true,
+    async run(install) {
+      install.build = install.cluster.options.allInOne ?? assert.fail('there is no image of the package k8sop');
+      await installDatabase(install, 'raft');
+      await votersRecorded(install, 3);
+      await using traffic = await Traffic.start(install);
+      await traffic.reconciled();
+      await traffic.verify();
+    },
+  },
+  {
     // The second pod takes longer than the 40 s for which the first waits, and DNS has cached that the last one does not exist.
     name: 'raft-slow-first-install',
     async run(install) {
