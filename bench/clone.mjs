@@ -2,9 +2,21 @@
 import { existsSync } from 'node:fs';
 
 /** What `k8sop` and `k8sop/builders` export, or in clones from before that package, the separate ones. */
-export async function load(clone) {
-  const files = existsSync(`${clone}/dist/index.js`)
-    ? [`${clone}/dist/index.js`, `${clone}/dist/builders.js`]
-    : [`${clone}/packages/operator/dist/index.js`, `${clone}/packages/builders/dist/index.js`, 'typebox'];
+export function load(clone) {
+  return existsSync(`${clone}/dist/index.js`)
+    ? exportsOf(`${clone}/dist/index.js`, `${clone}/dist/builders.js`)
+    : exportsOf('typebox', ...separateFiles(clone));
+}
+
+/** What `@k8sop/operator` and `@k8sop/builders` export. */
+export function loadSeparate(clone) {
+  return exportsOf(...separateFiles(clone));
+}
+
+function separateFiles(clone) {
+  return [`${clone}/packages/operator/dist/index.js`, `${clone}/packages/builders/dist/index.js`];
+}
+
+async function exportsOf(...files) {
   return Object.assign({}, ...(await Promise.all(files.map((file) => import(file)))));
 }

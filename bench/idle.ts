@@ -5,7 +5,7 @@
  *
  * Each round starts bare Node, an operator that always leads and one with Raft, and lets them reconcile one object. All then rest for
  * more than two minutes, after which V8 has given back what it needed to start, and their resident memory is read. Results are medians
- * in MB. `--against` measures another clone in the same rounds; it must be built. More memory than before means that something is loaded
+ * in MB. `--against` measures another clone in the same rounds; it must be built (`pnpm build`). More memory than before means that something is loaded
  * or kept that an idle operator does not need.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
@@ -19,7 +19,8 @@ import { parseArgs } from 'node:util';
 import { startApiServer } from '@k8sop/apiserver';
 import { customResource } from '@k8sop/operator';
 import { Type } from 'typebox';
-import { buildPackage, here, median, startOptions } from './as-installed.ts';
+import { buildPackages } from '../scripts/packages.ts';
+import { here, median, startOptions } from './as-installed.ts';
 import { Load } from './reconcile-load.ts';
 
 const restMs = 130_000;
@@ -38,7 +39,7 @@ const { values: options } = parseArgs({
   },
 });
 
-buildPackage();
+buildPackages();
 
 const program = fileURLToPath(new URL('idle-operator.mjs', import.meta.url));
 /** Arguments of Node. */

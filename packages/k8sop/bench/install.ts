@@ -1,13 +1,13 @@
 /**
- * Measures the time and disk space of installing `k8sop` into an empty project, and the time from an empty folder to an
- * operator whose tests pass. An increase points to a new dependency or build step. Caches are not cleared: run it twice
- * for figures with warm caches.
+ * Measures the time and disk space of installing the `@k8sop/*` packages into an empty project, the same for the all-in-one package, and
+ * the time from packed files to an operator whose tests pass. An increase points to a new dependency or build step. Caches are not
+ * cleared: run it twice for figures with warm caches.
  *
  *     npm run bench -- install [--json]
  */
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { checkout, EmptyProject, mustRun, pnpm } from '../../cli/test/empty-project.ts';
+import { checkout, EmptyProject, mustRun, packageManager } from '../../cli/test/empty-project.ts';
 
 interface Figures {
   readonly what: string;
@@ -15,38 +15,38 @@ interface Figures {
   readonly megabytes: number;
 }
 
-/**
- * The commands to run in an empty project with the packed file. They create `node_modules` there, or in the folder
- * `below`.
- */
+/** The shell commands to run in an empty project. `$0` is a project with the packed files, and with the command `k8sop`. */
 interface InstallMethod {
-  readonly run: (folder: string, file: string) => Promise<string>;
+  readonly commands: string;
+  /** The folder in which the commands create `node_modules`. */
   readonly below?: string;
 }
 
-const url = `git+file://${checkout}`;
-const start = 'cp "$0" . && npx --yes ./k8sop-*.tgz new my-operator && cd my-operator && npm install && npm test';
+const copy = 'cp -R "$0/packed" .';
 const methods: Readonly<Record<string, InstallMethod>> = {
-  'npm install, packed file': { run: (folder, file) => mustRun(folder, 'npm', 'install', file) },
-  'pnpm add, packed file': { run: (folder, file) => pnpm(folder, 'add', file) },
-  'npm install, git': { run: (folder) => mustRun(folder, 'npm', 'install', '--allow-git=root', url) },
+  'npm install': { commands: `${copy} && npm install ./packed/*.tgz` },
+  'pnpm add': { commands: `${copy} && mv packed/*.yaml . && npx --yes ${packageManager} add ./packed/*.tgz` },
   'k8sop new, npm install, npm test': {
-    run: (folder, file) => mustRun(folder, 'bash', '-c', start, file),
+    commands: '"$0/node_modules/.bin/k8sop" new my-operator && cd my-operator && npm install && npm test',
     below: 'my-operator',
   },
+  'all in one, npm install': { commands: 'npm install "$0"/k8sop-*.tgz' },
+  'all in one, npm install from git': { commands: `npm install --allow-git=root 'git+file://${checkout}'` },
 };
 
 const results: Figures[] = [];
 await using packed = await EmptyProject.create();
 console.error('packs the checkout');
-const [file = ''] = await packed.pack();
-for (const [what, { run, below = '.' }] of Object.entries(methods)) {
+await packed.pack();
+await mustRun(checkout, 'npm', 'run', 'pack', '--', '--separate', '--out', join(packed.folder, 'packed'));
+await mustRun(packed.folder, 'sh', '-c', 'npm install ./packed/*.tgz');
+for (const [what, { commands, below = '.' }] of Object.entries(methods)) {
   await using project = await EmptyProject.create();
   const startedMs = performance.now();
-  await run(project.folder, `${packed.folder}/${file}`);
+  await mustRun(project.folder, 'sh', '-c', commands, packed.folder);
   const seconds = Math.round((performance.now() - startedMs) / 100) / 10;
   const place = join(project.folder, below);
-  await mustRun(place, process.execPath, '--input-type=module', '-e', "import 'k8sop'; import 'k8sop/apiserver';");
+  await mustRun(place, 'node_modules/.bin/k8sop', '--version');
   const megabytes = Number.parseInt(await mustRun(place, 'du', '-sm', 'node_modules'), 10);
   results.push({ what, seconds, megabytes });
   console.error(`${what}: ${seconds} s, ${megabytes} MB`);
