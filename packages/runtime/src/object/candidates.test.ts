@@ -6,7 +6,7 @@ import { matchesDesired } from '../write/desired-match.ts';
 import { withoutFields } from '../write/field-conflicts.ts';
 import { hasKeys } from '../write/field-set.ts';
 import { mergedContent } from '../write/merged-content.ts';
-import { missingContainers } from '../write/missed-content.ts';
+import { missingCollections } from '../write/missed-content.ts';
 import { candidatesIn, positionsIn } from './candidates.ts';
 import type { JsonObject, JsonValue, KubeObject } from './kube-object.ts';
 
@@ -69,7 +69,7 @@ const conflictsOf = (names: string[]) => names.map((name) => ({ field: `.spec.no
 it.each<[string, Parameters<typeof keyReads>[1]]>([
   ['matchesDesired', (desired, live) => matchesDesired(desired, live, by)],
   ['mergedContent', (desired, live) => mergedContent({ desired, ...by }, live)],
-  ['missingContainers', (desired, live) => missingContainers({ desired, ...by }, live)],
+  ['missingCollections', (desired, live) => missingCollections({ desired, ...by }, live)],
   ['ownStatus', (_, live) => ownStatus(live, by.fieldManager, undefined)],
   ['withoutFields', (desired, _, names) => withoutFields(desired, conflictsOf(names))],
 ])('%s does not search a list once for each item', (_, work) => {

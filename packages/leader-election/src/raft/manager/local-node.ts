@@ -18,7 +18,7 @@ export function localNode(
     },
     restart: (bootstrap) => node.restart(bootstrap),
     discard: () => node.discard(),
-    standing: async () => node.standing(),
+    memberState: async () => node.memberState(),
     identify: (id, limitMs) => node.identify(id, limitMs, signal),
     ask: (contact, cluster) => node.ask(contact, signal, cluster),
     transfer: (request) => node.transferLeadership(request),

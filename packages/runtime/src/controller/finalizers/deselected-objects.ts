@@ -38,7 +38,7 @@ export async function followDeselected(options: DeselectedOptions): Promise<void
   while (mayHoldUnseen(spec) && !signal.aborted) {
     let waitMs = intervalMs;
     try {
-      reportUnclaimed(await scanOnce(options), reported, options);
+      reportOtherSelectors(await scanOnce(options), reported, options);
     } catch (error) {
       waitMs = retryMs;
       if (!signal.aborted) logger.debug('objects outside the selector cannot be listed; retrying', { err: error });
@@ -53,7 +53,7 @@ export async function followDeselected(options: DeselectedOptions): Promise<void
  */
 async function scanOnce(options: DeselectedOptions): Promise<readonly KubeObject[]> {
   const { spec, client, signal, isCached, found } = options;
-  const unclaimed: KubeObject[] = [];
+  const ofOtherSelectors: KubeObject[] = [];
   const { namespaces } = namespacesOf(spec, spec.kind);
   const all = namespaces === undefined ? [undefined] : [...namespaces, ...(spec.earlier?.namespaces ?? [])];
   for (const namespace of all) {
@@ -62,18 +62,18 @@ async function scanOnce(options: DeselectedOptions): Promise<readonly KubeObject
       for await (const page of livePages(client, spec.kind, { ...scope, signal })) {
         for (const object of page.filter((one) => !isCached(keyOf(one)))) {
           if (ownFinalizers(spec, object, false).length > 0) found(object);
-          else if (object.metadata.finalizers?.includes(spec.finalizer ?? '')) unclaimed.push(object);
+          else if (object.metadata.finalizers?.includes(spec.finalizer ?? '')) ofOtherSelectors.push(object);
         }
       }
     } catch (error) {
       if (!isStatusError(error, 403)) throw error;
     }
   }
-  return unclaimed;
+  return ofOtherSelectors;
 }
 
 /** Reports each deleted object at every scan, and the others once for each selector that marked them. */
-function reportUnclaimed(
+function reportOtherSelectors(
   objects: readonly KubeObject[],
   reported: Set<string | undefined>,
   { spec, logger }: DeselectedOptions,

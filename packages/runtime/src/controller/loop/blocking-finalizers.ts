@@ -3,7 +3,7 @@ import type { KubeObject } from '../../object/kube-object.ts';
 import { formatKey, keyOf } from '../../object/object-key.ts';
 import type { Action } from '../contract/action.ts';
 import { controllerName, type ControllerSpec } from '../contract/controller-spec.ts';
-import { defaultFinalizer } from '../finalizers/finalizer.ts';
+import { defaultFinalizer } from '../finalizers/finalizer-writes.ts';
 import type { ContextEnvironment } from '../context/context-environment.ts';
 import type { ReconcileFacts } from '../reconcile-state/reconcile-facts.ts';
 

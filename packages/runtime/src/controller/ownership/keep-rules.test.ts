@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { controllerRef, ownerLabelMarks } from '../../object/owner-ref.ts';
 import {
-  containerName,
+  enclosingName,
   isKeptAfter,
   keepingPatch,
   reasonToStay,
@@ -58,9 +58,9 @@ it.each([
   [{ apiVersion: 'v1', kind: 'Namespace' }, 'home'],
   [{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' }, 'sites.example.com'],
   [{ apiVersion: 'example.com/v1', kind: 'Namespace' }, undefined],
-])('names the %j whose deletion would delete an object', (container, name) => {
+])('names the %j whose deletion would delete an object', (enclosing, name) => {
   const kind = { apiVersion: 'example.com/v1', kind: 'Site', plural: 'sites', namespaced: true };
-  expect(containerName(container, kind, owner)).toBe(name);
+  expect(enclosingName(enclosing, kind, owner)).toBe(name);
 });
 
 describe('the marks', () => {

@@ -30,51 +30,46 @@ function releasedBy(object: KubeObject): KubeObject {
   });
 }
 
-const child = { write: true, claim: 'owned', takeOver: 'all', delete: true, prune: true };
-const reclaimed = { write: true, claim: 'reclaimed', takeOver: 'all', delete: false, prune: false };
-const adopted = { ...reclaimed, claim: 'adopted' };
-const unclaimed = { ...reclaimed, claim: undefined, takeOver: 'applied' };
-const taken = { ...unclaimed, takeOver: 'none', holder: { name: 'Site blog' } };
+const child = { write: true, relation: 'owned', takeOver: 'all', delete: true, prune: true };
+const reclaimed = { write: true, relation: 'reclaimed', takeOver: 'all', delete: false, prune: false };
+const adopted = { ...reclaimed, relation: 'adopted' };
+const notOurs = { ...reclaimed, relation: undefined, takeOver: 'applied' };
+const taken = { ...notOurs, takeOver: 'none', holder: { name: 'Site blog' } };
 const restored = map(ownedBy(site('shop', { uid: 'earlier' })));
 
 it.each<[string, KubeObject, Partial<Actor>, object]>([
   ['writes, deletes and prunes a child', map({ ...ownedBy(owner), ...applied }), {}, child],
   ["does not prune another controller's child", map(ownedBy(owner)), {}, { ...child, prune: false }],
-  ['takes over only the status of the reconciled object', owner, {}, { ...unclaimed, takeOver: 'status' }],
+  ['takes over only the status of the reconciled object', owner, {}, { ...notOurs, takeOver: 'status' }],
   ['reclaims a restored child', restored, { goneOwners: new Set(['earlier']) }, reclaimed],
   ['reclaims an object that the controller has marked', map(applied), {}, reclaimed],
-  [
-    'does not reclaim that object in kindsIn',
-    map(applied),
-    { spec: { ...spec, ownedGroups: [kindsIn('')] } },
-    unclaimed,
-  ],
+  ['does not reclaim that object in kindsIn', map(applied), { spec: { ...spec, ownedGroups: [kindsIn('')] } }, notOurs],
   ['reclaims a former child', map(), { formerChildren: { has: () => true } }, reclaimed],
   ['reclaims its own released child', releasedBy(owner), {}, reclaimed],
   ["takes another's released child for a manifest that keeps", releasedBy(other), { keeps: true }, reclaimed],
-  ["leaves another's released child otherwise", releasedBy(other), {}, unclaimed],
-  ['adopts an object without an owner', map(), { claims: 'any' }, adopted],
-  ['does not adopt with adoption off', map(), {}, unclaimed],
-  ['claims nothing for an apply with { owned: false }', map(applied), { claims: undefined }, unclaimed],
+  ["leaves another's released child otherwise", releasedBy(other), {}, notOurs],
+  ['adopts an object without an owner', map(), { mayTake: 'any' }, adopted],
+  ['does not adopt with adoption off', map(), {}, notOurs],
+  ['takes nothing for an apply with { owned: false }', map(applied), { mayTake: undefined }, notOurs],
   [
     'adopts an object whose owner is gone',
     map(ownedBy(other)),
-    { claims: 'any', goneOwners: new Set(['uid-blog']) },
+    { mayTake: 'any', goneOwners: new Set(['uid-blog']) },
     adopted,
   ],
-  ['may set fields of an object with another owner', map(ownedBy(other)), { claims: 'any' }, taken],
+  ['may set fields of an object with another owner', map(ownedBy(other)), { mayTake: 'any' }, taken],
   [
     'does not write our child of another owner',
     map({ ...ownedBy(other), ...applied }),
-    { claims: 'any' },
+    { mayTake: 'any' },
     { ...taken, write: false },
   ],
   [
     'does not own an orphaned child again',
     map(applied),
     { owner: site('shop', { deletionTimestamp: 'now' }) },
-    { ...unclaimed, claim: 'orphaned' },
+    { ...notOurs, relation: 'orphaned' },
   ],
 ])('%s', (_name, object, actor, access) => {
-  expect(accessTo(object, { spec, owner, claims: 'own', ...actor })).toMatchObject(access);
+  expect(accessTo(object, { spec, owner, mayTake: 'own', ...actor })).toMatchObject(access);
 });

@@ -11,7 +11,7 @@ import { canReference, type Holder } from './child-ownership.ts';
 import { isReleased } from './object-access.ts';
 
 /** An existing object, and the owner that applies it. */
-interface Claim {
+interface Adoption {
   readonly kind: ResourceKind;
   readonly present: KubeObject;
   readonly owner: KubeObject;
@@ -33,8 +33,8 @@ function moveHint(present: KubeObject, { name }: Holder): string {
   return `To move it, set ${annotation} in this manifest, and drop it from ${name}; if that no longer lists it, remove the object's label ${ownerUidLabel}`;
 }
 
-export function adoptionRejected(claim: Claim): RuntimeError {
-  const { present, owner } = claim;
+export function adoptionRejected(adoption: Adoption): RuntimeError {
+  const { present, owner } = adoption;
   if (isReleased(present)) {
     const fix = `to take it over, set the annotation ${keepAnnotation}: "true" in its manifest`;
     const problem = `${present.kind} ${keyTextOf(present)} was a kept child of another owner, and adoption is off`;
@@ -44,13 +44,13 @@ export function adoptionRejected(claim: Claim): RuntimeError {
     'ADOPTION_REJECTED',
     `${present.kind} ${keyTextOf(present)} already exists and is not a child of ${owner.kind} ${keyTextOf(owner)}, and adoption is off; ` +
       'use another name, or delete the existing object if its data and dependents may be lost, or apply it with { adoptExisting: true } to delete it with its new owner, ' +
-      `or with { owned: false } to set fields without owning it. ${lostOwnerHint(claim)}`,
+      `or with { owned: false } to set fields without owning it. ${lostOwnerHint(adoption)}`,
   );
 }
 
 /** `conflict`: the `APPLY_CONFLICT` of an apply that would have adopted the object. */
-export function adoptionConflict({ message, cause, details }: RuntimeError, claim: Claim): RuntimeError {
-  return new RuntimeError('APPLY_CONFLICT', `${message}. ${lostOwnerHint(claim)}`, { cause, details });
+export function adoptionConflict({ message, cause, details }: RuntimeError, adoption: Adoption): RuntimeError {
+  return new RuntimeError('APPLY_CONFLICT', `${message}. ${lostOwnerHint(adoption)}`, { cause, details });
 }
 
 /** The rejection of an update that `onImmutable` would have answered by deleting a kept child. */
@@ -83,7 +83,7 @@ export function ownerChangeForbidden(
 }
 
 /** The command uses the field manager of a content patch, whose entry the next apply removes. Any other would keep the owner in place. */
-function lostOwnerHint({ kind, present, owner, fieldManager }: Claim): string {
+function lostOwnerHint({ kind, present, owner, fieldManager }: Adoption): string {
   const { name = '', namespace, ownerReferences = [] } = present.metadata;
   const metadata = canReference(owner, namespace)
     ? { ownerReferences: [...ownerReferences.filter(({ controller }) => controller !== true), controllerRef(owner)] }

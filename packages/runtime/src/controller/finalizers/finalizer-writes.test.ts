@@ -9,7 +9,7 @@ import {
   type FinalizerPorts,
   maxFinalizerAttempts,
   releaseFinalizer,
-} from './finalizer.ts';
+} from './finalizer-writes.ts';
 import { addFinalizerPatch, removeFinalizerPatch } from './finalizer-patch.ts';
 
 const kind = { apiVersion: 'example.com/v1', kind: 'Site', plural: 'sites', namespaced: true };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isEarlierRun, isOwnRun } from './earlier-run.ts';
+import { isLeftoverJob, wasWrittenInThisCluster } from './leftover-job.ts';
 
 const at = (second: number): string => `2026-01-01T00:00:0${second}Z`;
 const backup = { apiVersion: 'example.com/v1', kind: 'Backup' };
@@ -29,7 +29,7 @@ it.each([
   ['a pod that has succeeded', pod('Succeeded', [3, 4])],
   ['a pod that its node has rejected', pod('Failed', [])],
 ])('a new owner waits for %s of its predecessor', (_, present) => {
-  expect(isEarlierRun(present, actor)).toBe(true);
+  expect(isLeftoverJob(present, actor)).toBe(true);
 });
 
 it.each([
@@ -43,7 +43,7 @@ it.each([
   ["a pod whose last container exited after the owner's creation", pod('Succeeded', [3, 6])],
   ['an evicted server pod', pod('Failed', [3], 'Always')],
 ])('a new owner does not wait for %s', (_, present) => {
-  expect(isEarlierRun(present, actor)).toBe(false);
+  expect(isLeftoverJob(present, actor)).toBe(false);
 });
 
 it.each([
@@ -52,5 +52,5 @@ it.each([
   ['that was restored with its managedFields', [{ manager: 'backups', time: '2025-12-31T23:59:00Z' }], false],
   ['that a restore has created', [{ manager: 'velero', time: at(2) }], false],
 ])('a controller recognises whether it created a Job %s', (_, managedFields, isOwn) => {
-  expect(isOwnRun(job('Complete', 3, { managedFields }), 'backups')).toBe(isOwn);
+  expect(wasWrittenInThisCluster(job('Complete', 3, { managedFields }), 'backups')).toBe(isOwn);
 });

@@ -15,7 +15,7 @@ import { RequeueError } from '../contract/author-errors.ts';
 import type { Parent } from '../children/parent.ts';
 import type { Actor } from '../ownership/object-access.ts';
 
-export interface EarlierRunPorts {
+export interface LeftoverJobPorts {
   readonly clock: Clock;
   readonly recorder: EventRecorder;
 }
@@ -25,7 +25,7 @@ const maxQuietWaitMs = 60_000;
 /** The API server sets the time in `managedFields` before admission, and `creationTimestamp` after it. It ends a write after 34 s. */
 const admissionMs = 35_000;
 
-export function isEarlierRun(present: KubeObject, { owner, goneOwners, keeps }: Omit<Actor, 'spec'>): boolean {
+export function isLeftoverJob(present: KubeObject, { owner, goneOwners, keeps }: Omit<Actor, 'spec'>): boolean {
   const controller = findControllerRef(present);
   if (controller === undefined || goneOwners?.has(controller.uid) !== true) return false;
   // Only an apply saves a kept child from the garbage collector.
@@ -37,14 +37,14 @@ export function isEarlierRun(present: KubeObject, { owner, goneOwners, keeps }: 
   return !isRestoredWithStatus && finishedMs <= createdAtMs(owner);
 }
 
-/** Whether the controller has written `run` in this cluster. A restored object has no `managedFields`, or has entries older than itself. */
-export function isOwnRun(run: KubeObject, fieldManager: string): boolean {
-  const earliestMs = createdAtMs(run) - admissionMs;
-  const entries = run.metadata.managedFields ?? [];
+/** Whether the controller has written `job` in this cluster. A restored object has no `managedFields`, or has entries older than itself. */
+export function wasWrittenInThisCluster(job: KubeObject, fieldManager: string): boolean {
+  const earliestMs = createdAtMs(job) - admissionMs;
+  const entries = job.metadata.managedFields ?? [];
   return entries.some(({ manager, time = '' }) => manager === fieldManager && Date.parse(time) >= earliestMs);
 }
 
-/** Whether `run` is terminating, with a finalizer that this controller has set. A handler that waited for it could never remove that. */
+/** Whether `job` is terminating, with a finalizer that this controller has set. A handler that waited for it could never remove that. */
 export function awaitsOwnFinalizer({ metadata }: KubeObject, fieldManager: string): boolean {
   if (metadata.deletionTimestamp === undefined) return false;
   const managers: readonly unknown[] = [fieldManager, derivedManager(fieldManager, 'patch')];
@@ -53,10 +53,10 @@ export function awaitsOwnFinalizer({ metadata }: KubeObject, fieldManager: strin
 }
 
 /** @throws RequeueError always, after an event if the wait has lasted. */
-export function waitForCollection(ports: EarlierRunPorts, run: KubeObject, { owner, write }: Parent): never {
-  const problem = `${run.kind} ${keyTextOf(run)} finished for a deleted ${owner.kind}, and is created again once the garbage collector has removed it`;
+export function waitForCollection(ports: LeftoverJobPorts, job: KubeObject, { owner, write }: Parent): never {
+  const problem = `${job.kind} ${keyTextOf(job)} finished for a deleted ${owner.kind}, and is created again once the garbage collector has removed it`;
   if (ports.clock.wallMs() - createdAtMs(owner) <= maxQuietWaitMs) throw new RequeueError(problem, { after: '1s' });
-  const message = `${problem}; ${remedyFor(run)}`;
+  const message = `${problem}; ${remedyFor(job)}`;
   void ports.recorder.record(owner, { type: 'Warning', reason: 'WaitingForGarbageCollection', message }, write);
   throw new RequeueError(message, { after: '10s' });
 }
