@@ -1,7 +1,10 @@
 /**
- * A finished Job or pod of a deleted owner, which the garbage collector has not removed yet. A new owner that reclaimed it would report
- * its result without running anything. The rule is narrow, because a reconcile that waits does not reclaim its later children, and the
- * garbage collector deletes those after a restore.
+ * A user deletes the Backup `nightly` and creates it again, and the garbage collector has not removed the first Backup's finished Job yet.
+ * If the new Backup reclaimed that Job, it would report the old result without running anything. So its apply waits until the Job is gone.
+ * The same holds for a finished pod.
+ *
+ * The rule is narrow. A reconcile that waits does not reclaim its later children, and after a restore the garbage collector would delete
+ * those.
  */
 import type { V1Job } from '@k8sop/builders/k8s/batch/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
@@ -37,7 +40,10 @@ export function isLeftoverJob(present: KubeObject, { owner, goneOwners, keeps }:
   return !isRestoredWithStatus && finishedMs <= createdAtMs(owner);
 }
 
-/** Whether the controller has written `job` in this cluster. A restored object has no `managedFields`, or has entries older than itself. */
+/**
+ * Whether the controller has written `job` in this cluster. A restored object has no `managedFields`, or has entries older than itself. A
+ * Job that is restored with its `managedFields` within `admissionMs` of its first creation therefore does not count as restored.
+ */
 export function wasWrittenInThisCluster(job: KubeObject, fieldManager: string): boolean {
   const earliestMs = createdAtMs(job) - admissionMs;
   const entries = job.metadata.managedFields ?? [];

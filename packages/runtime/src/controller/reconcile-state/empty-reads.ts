@@ -1,4 +1,7 @@
-/** The calls of `ctx.get` and `ctx.list` in one reconcile that found nothing. Selectors may hold values, so none is kept. */
+/**
+ * The calls of `ctx.get` and `ctx.list` in one reconcile that found nothing, for its report. A report holds no value of a field, so the
+ * selector of a list is not recorded.
+ */
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { WrittenObject } from './write-log.ts';
 
