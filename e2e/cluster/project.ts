@@ -8,7 +8,9 @@ import { onAllInOne } from '../../packages/cli/src/commands/all-in-one.ts';
 import { run } from './shell.ts';
 
 /** The release whose installations this version must update, and roll back to. */
-const previousRelease = 'ebdbf4c1';
+const previousRelease = '0af70a3c';
+/** 0.10.0, the oldest release from which a Raft cluster updates directly. */
+const oldestRelease = '902f3d15';
 const root = resolve(import.meta.dirname, '../..');
 const operators = join(import.meta.dirname, 'operators');
 /** Samples that the current project also has, under their names. */
@@ -50,13 +52,19 @@ export async function writePreviousProject(
   packed: string | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  const files = [packed ?? (await packPrevious(folder, signal))];
+  const files = [packed ?? (await packRelease(previousRelease, join(folder, 'previous-sources'), signal))];
   await writeProject(join(folder, 'previous'), { files, modules: ['database.ts'], isAllInOne: true }, signal);
 }
 
-async function packPrevious(folder: string, signal: AbortSignal): Promise<string> {
-  const cwd = await emptied(join(folder, 'previous-sources'));
-  await run(['git', 'archive', '--output', join(cwd, 'sources.tar'), previousRelease], { cwd: root, signal });
+/** Builds that release from the history, and writes the project `folder/oldest`. */
+export async function writeOldestProject(folder: string, signal: AbortSignal): Promise<void> {
+  const files = [await packRelease(oldestRelease, join(folder, 'oldest-sources'), signal)];
+  await writeProject(join(folder, 'oldest'), { files, modules: ['database.ts'], isAllInOne: true }, signal);
+}
+
+async function packRelease(commit: string, sources: string, signal: AbortSignal): Promise<string> {
+  const cwd = await emptied(sources);
+  await run(['git', 'archive', '--output', join(cwd, 'sources.tar'), commit], { cwd: root, signal });
   await run(['tar', '-xf', 'sources.tar'], { cwd, signal });
   const installsFirst = ['env', '-u', 'pnpm_config_verify_deps_before_run']; // the pnpm that runs this has turned that off
   const output = await run([...installsFirst, 'npm', 'run', '--silent', 'pack'], { cwd, signal });
