@@ -235,7 +235,12 @@ describe('hello', () => {
     ],
     ['other generation', { generation: 2 }, undefined, /generation 2, not 1/],
     ['our own id', { id: 1 }, undefined, /^has the id of the node that it talks to: give each node an id of its own/],
-    ['no common protocol', { protocolMin: 2, protocolMax: 3 }, undefined, /protocol 2-3, not 1-1: upgrade by one/],
+    [
+      'no common protocol',
+      { protocolMin: 2, protocolMax: 3 },
+      undefined,
+      /protocol 2-3, not 1-1: update the older node/,
+    ],
     [
       'older start of the same uuid',
       {},
