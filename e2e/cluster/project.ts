@@ -32,7 +32,8 @@ export async function writeCurrentProject(folder: string, signal: AbortSignal): 
 /** Packs `k8sop` from the working tree, and writes the project `folder/all-in-one`. */
 export async function writeAllInOneProject(folder: string, signal: AbortSignal): Promise<void> {
   const files = await pack(folder, [], signal);
-  await writeProject(join(folder, 'all-in-one'), { files, modules: ['database.ts'], isAllInOne: true }, signal);
+  const modules = await readdir(operators);
+  await writeProject(join(folder, 'all-in-one'), { files, modules, isAllInOne: true }, signal);
 }
 
 async function pack(out: string, flags: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
