@@ -240,6 +240,8 @@ describe('the check for secrets', () => {
     ['podman', { '.dockerignore': '.env*', 'Containerfile.containerignore': 'dist' }],
     ['podman', { '.dockerignore': '.env*', '.containerignore': 'dist' }],
     ['docker', { '.dockerignore': '.env*\n.kube\n!.kube/config', '.kube/config': '' }],
+    ['docker', { '.dockerignore': '.env*\n.kube\n!**.yaml', '.kube/prod.yaml': '' }],
+    ['podman', { '.dockerignore': '*\n!**/*.yaml', 'kubeconfigs/eu/prod.yaml': '' }],
     ['docker', { '.dockerignore': '.env*', 'src/package.json': '{}', 'src/.env': '' }],
   ])('stops %s with %j', async (engine, files) => {
     await install(engine);
@@ -255,6 +257,7 @@ describe('the check for secrets', () => {
     { 'Containerfile.dockerignore': './.env.production' },
     { '.dockerignore': '.env.[^x]ro?uction' },
     { '.dockerignore': '**.production' },
+    { '.dockerignore': '.env*\n.kube\n!**.yaml', '.kube/config': '' },
     { '.dockerignore': '.env.production\n.env(1)\n.env\\+', '.env(1)': '', '.env+': '' },
     { '.dockerignore': '**/.env*', 'src/package.json': '{}', 'src/.env': '' },
   ])('passes with %j', async (files) => {
