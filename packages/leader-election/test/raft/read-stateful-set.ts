@@ -1,6 +1,6 @@
 /** What a replica learns from a given StatefulSet. */
 import type { KubeClient } from '@k8sop/runtime';
-import { readReplicas, type ReplicaSet } from '../../src/raft/membership/wanted-replicas.ts';
+import { readReplicas, type StatefulSetState } from '../../src/raft/membership/wanted-replicas.ts';
 import type { SetState } from './stateful-set-rules.ts';
 
 const { signal } = new AbortController();
@@ -15,7 +15,7 @@ export interface StatefulSetObject {
   readonly status?: object;
 }
 
-export async function readStatefulSet(object: StatefulSetObject): Promise<ReplicaSet> {
+export async function readStatefulSet(object: StatefulSetObject): Promise<StatefulSetState> {
   const client = { get: async () => object } as unknown as KubeClient;
-  return (await readReplicas(client, { namespace: 'n', set: 's' }, signal)) as ReplicaSet;
+  return (await readReplicas(client, { namespace: 'n', set: 's' }, signal)) as StatefulSetState;
 }

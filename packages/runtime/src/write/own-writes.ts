@@ -1,7 +1,7 @@
 /**
  * Own-event window, per controller and object: while a write is in flight, the events of its object update the cache
- * but reach the controller only after the response has shown which of them are its own. Those are delivered with the
- * key of the reconcile that wrote: it knows them, but other objects may not.
+ * but reach the controller only after the response has shown which of them are its own. Our own write can matter to
+ * several reconciled objects. So its event carries the key of the object whose reconcile wrote (`runOf`), and only the others are requeued.
  *
  * Guarantees: DELETED is never held; an event is held 2 s at most; a change whose resourceVersion is not known to be
  * our own write is always delivered; a lost response records nothing, so it costs an extra reconcile, never a missed

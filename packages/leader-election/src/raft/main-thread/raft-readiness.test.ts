@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeView } from '../protocol/raft-thread-protocol.ts';
 import { raftHealth, raftReadiness, type ReadinessFacts } from './raft-readiness.ts';
-import type { ReplicaSet } from '../membership/wanted-replicas.ts';
+import type { StatefulSetState } from '../membership/wanted-replicas.ts';
 
 const voter: NodeView = {
   role: 'follower',
@@ -20,7 +20,7 @@ const onlyVoter: NodeView = { ...voter, role: 'leader', voters: 1 };
 const learner: NodeView = { ...voter, member: 'learner', voters: 1 };
 const dueLearner: NodeView = { ...learner, promotionDue: true };
 
-type Given = Partial<Pick<ReadinessFacts, 'outlook' | 'wasReady'> & ReplicaSet>;
+type Given = Partial<Pick<ReadinessFacts, 'outlook' | 'wasReady'> & StatefulSetState>;
 
 /** The readiness of each pod, from the first ordinal on. */
 function ready(views: readonly NodeView[], { outlook, wasReady = false, ...more }: Given = {}): readonly boolean[] {

@@ -10,7 +10,7 @@ import type { CheckResult } from '@k8sop/runtime';
 import type { Outlook } from '../bootstrap/node-lifecycle.ts';
 import { type NodeView, stuckWriteMs } from '../protocol/raft-thread-protocol.ts';
 import { voterTarget } from '../membership/membership-plan.ts';
-import { type ReplicaSet, wants } from '../membership/wanted-replicas.ts';
+import { type StatefulSetState, wants } from '../membership/wanted-replicas.ts';
 
 export interface ReadinessFacts {
   readonly ordinal: number;
@@ -19,7 +19,7 @@ export interface ReadinessFacts {
   readonly doing: string;
   readonly outlook: Outlook;
   /** Undefined: there is no StatefulSet, or it has not been read. */
-  readonly set: ReplicaSet | undefined;
+  readonly set: StatefulSetState | undefined;
   /** The pod has been healthy and ready since it became a member. It then stays ready while another voter is replaced. */
   readonly wasReady: boolean;
   /** The process is younger than its `startHoldMs`. */
@@ -30,11 +30,13 @@ export interface ReadinessFacts {
 export const longestHoldMs = 4_000;
 
 /**
- * How long a new process stays unready, given the set that it read first. The pod that completes the set waits until the others'
- * readiness is true again, or an update could replace a healthy pod beside an unhealthy one. `minReadySeconds` does that too, but
- * also delays the creation of each pod while there is no majority to protect.
+ * How long a new process stays unready, given the set that it read first.
+ *
+ * While pods are missing, an unhealthy pod reports ready, and it needs `longestHoldMs` to stop that. If the last pod became ready sooner,
+ * an update could replace a healthy pod beside an unhealthy one. So the last pod waits that long. `minReadySeconds` does that too, but also
+ * delays the creation of each pod while there is no majority to protect.
  */
-export function startHoldMs(set: ReplicaSet | undefined): number {
+export function startHoldMs(set: StatefulSetState | undefined): number {
   return set === undefined || set.waits || set.replicas < 2 ? 0 : Math.max(0, longestHoldMs - set.minReadyMs);
 }
 

@@ -73,8 +73,11 @@ export function successorOfUnwanted(view: MembershipView): NodeId | undefined {
 }
 
 /**
- * One reading is enough, because a needless transfer does no harm. A pod often leaves before the leader has read why. So the leader also
- * counts as unwanted if it would have to demote a voter after all pods above it have left: a scale-down removes its pod next.
+ * Whether a scale-down may remove the leader's pod next. One reading of the StatefulSet is enough, because a needless transfer does no
+ * harm.
+ *
+ * A scale-down removes the highest ordinal first, often before the leader has read the StatefulSet. A leader that is then the highest
+ * member, and would have to demote a voter, is probably next. So it transfers leadership instead.
  */
 function mayBeScaledAway(view: MembershipView): boolean {
   const { admitted, selfId, peers, hasDisks } = view;

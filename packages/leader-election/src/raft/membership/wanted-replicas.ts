@@ -31,7 +31,7 @@ const statefulSets = {
 } as ResourceKind<StatefulSet>;
 
 /** A StatefulSet as it is now. */
-export interface ReplicaSet {
+export interface StatefulSetState {
   readonly uid: string;
   /** Its `creationTimestamp`. */
   readonly createdAt: string;
@@ -51,12 +51,12 @@ export interface ReplicaSet {
 }
 
 /** Whether the set wants the pod of this ordinal. */
-export function wants({ start, replicas }: ReplicaSet, ordinal: number): boolean {
+export function wants({ start, replicas }: StatefulSetState, ordinal: number): boolean {
   return ordinal >= start && ordinal < start + replicas;
 }
 
 /** `none`: there is no such StatefulSet. `denied`: RBAC forbids reading it. */
-export type ReplicaReading = ReplicaSet | 'none' | 'denied';
+export type ReplicaReading = StatefulSetState | 'none' | 'denied';
 
 /** @throws when the API server does not respond, or responds with an error other than 403. */
 export async function readReplicas(

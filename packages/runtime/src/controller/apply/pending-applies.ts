@@ -1,9 +1,13 @@
 /**
- * The applies in progress for each owner. The rest of a failed `Promise.all` outlasts its reconcile, and may still create children.
+ * The applies in progress for each owner. The rest of a failed `Promise.all` outlasts its reconcile, and may still create children, so
+ * finalization waits for it.
  *
- * Guarantee: a waiting apply is dropped only if its owner is being finalized, and another reconcile has since applied the same object.
- * An aborted reconcile does not count, because its applies may never be sent. The later apply waits behind the dropped one, so it can still
- * fail or be aborted. A later reconcile need not repeat an apply, and `.onDelete()` may read the result of the last one.
+ * While a webhook times out, each reconcile can queue one more apply of the same child, and finalization would wait for that whole backlog.
+ * So it drops a waiting apply if a later reconcile has applied the same object. The last one stays, because `.onDelete()` may read that
+ * child. It can still fail or be aborted.
+ *
+ * Guarantee: no apply is dropped unless its owner is being finalized. An aborted reconcile does not count as a later one, because its
+ * applies may never be sent.
  */
 
 /** Not `OBJECT_DELETED`, which means to the writer that the applied object is gone. */
