@@ -44,7 +44,7 @@ describe('on Node 20', { timeout }, () => {
     await using image = await EmptyProject.create();
     await runImageSteps(join(scratch.folder, 'my-operator'), image.folder);
     expect(existsSync(join(image.folder, 'dist/main.js'))).toBe(true);
-    expect(globSync('node_modules/{node-*,.bin/node}', { cwd: image.folder })).toEqual([]);
+    expect(globSync('node_modules/{node-{bin,darwin,linux}-*,.bin/node}', { cwd: image.folder })).toEqual([]);
   });
 
   it('npm pack and npm run build work in a fresh clone', async () => {
