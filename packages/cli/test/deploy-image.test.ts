@@ -257,6 +257,7 @@ describe('the check for secrets', () => {
     { 'Containerfile.dockerignore': './.env.production' },
     { '.dockerignore': '.env.[^x]ro?uction' },
     { '.dockerignore': '**.production' },
+    { '.dockerignore': '.env*\n!**/*.example', '.envs/.env.example': '' },
     { '.dockerignore': '.env*\n.kube\n!**.yaml', '.kube/config': '' },
     { '.dockerignore': '.env.production\n.env(1)\n.env\\+', '.env(1)': '', '.env+': '' },
     { '.dockerignore': '**/.env*', 'src/package.json': '{}', 'src/.env': '' },

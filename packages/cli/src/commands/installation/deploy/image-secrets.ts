@@ -5,6 +5,7 @@ import { CommandError } from '../../command-error.ts';
 import { ignoreFiles } from './ignore-file.ts';
 
 const secretName = /^\.env(?!.*\.(example|sample|template)$)|^\.kube$|kubeconfig/;
+const exampleName = /\.(example|sample|template)$/;
 
 /** Checks the entries of the context's folder, and of the operator's package in it. @throws CommandError `SECRET_IN_CONTEXT` */
 export function assertNoSecrets(containerfile: string, ownPackage: string | undefined, engine: string): void {
@@ -29,7 +30,8 @@ export function assertNoSecrets(containerfile: string, ownPackage: string | unde
 /** An exception such as `!**.yaml` lets a file into the context although its folder is ignored. */
 function withContents(path: string): readonly string[] {
   if (!lstatSync(path).isDirectory() || !isReadable(path)) return [path];
-  return [path, ...readdirSync(path).flatMap((name) => withContents(join(path, name)))];
+  const names = readdirSync(path).filter((name) => !exampleName.test(name));
+  return [path, ...names.flatMap((name) => withContents(join(path, name)))];
 }
 
 /** The engine cannot send a folder that this user may not read. */
