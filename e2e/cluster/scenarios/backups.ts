@@ -6,7 +6,7 @@ import { manifestsOf, procedure } from '../../harness/procedure.ts';
 import { counter, firstCounter } from '../counter.ts';
 import { installDatabase } from '../database.ts';
 import type { Install } from '../install.ts';
-import { deployRaft, membership, votersRecorded } from '../raft.ts';
+import { deployRaft, loseVolumes, membership, votersRecorded } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
@@ -34,11 +34,11 @@ async function underWrites(install: Install, backUp: () => Promise<void>): Promi
 }
 
 /** Copies the logs first, as a tool that sorts by name does, and the other files after further writes. */
-async function copyFileByFile(install: Install): Promise<void> {
+async function copyFileByFile(install: Install, claims = claimsOf(install)): Promise<void> {
   const { cluster, name } = install;
-  for (const claim of claimsOf(install)) await cluster.backUpFiles(name, claim, ['-path', '*/log/*']);
+  for (const claim of claims) await cluster.backUpFiles(name, claim, ['-path', '*/log/*']);
   await counterExceeds(install, (await counter(install)) + 5);
-  for (const claim of claimsOf(install)) await cluster.backUpFiles(name, claim, ['!', '-path', '*/log/*']);
+  for (const claim of claims) await cluster.backUpFiles(name, claim, ['!', '-path', '*/log/*']);
 }
 
 async function removeReplicas(install: Install): Promise<void> {
@@ -110,6 +110,32 @@ export const scenarios: readonly Scenario[] = [
       await cluster.run(['sh', '-c', `${command} --accept-data-loss`]);
       await install.rolledOut();
       await install.paste(procedure(page, '< state.backup', { 'state.backup': 'my-operator-0.backup' }), cwd);
+      await assertRestored(install);
+    },
+  },
+  {
+    name: 'raft-torn-beside-intact',
+    needsOwnVolumes: true,
+    async run(install) {
+      const { cluster, name } = install;
+      await installDatabase(install, 'raft');
+      await underWrites(install, () => copyFileByFile(install, claimsOf(install).slice(0, 2)));
+      await cluster.backUpFiles(name, `data-${name}-2`, []); // nothing writes any more
+      await removeReplicas(install);
+      await install.kubectl('delete', 'configmap', `raft-${name}`);
+      await startOnCopies(install);
+      const { remedy, command } = await install.until('pod 0 names the intact replica', async () => {
+        const line = (await install.log(`${name}-0`)).split('\n').find((one) => one.includes('is partly quarantined'));
+        return line !== undefined && (JSON.parse(line) as Advice);
+      });
+      assert.match(remedy, /quarantined a state: 0, 1, and these have an intact volume, which can be newer: 2/);
+
+      const cwd = await mkdtemp(join(cluster.scratch, 'backups-'));
+      await install.paste(procedure(page, '/var/lib/k8sop/intact'), cwd);
+      await loseVolumes(install, 2);
+      await cluster.run(['sh', '-c', `${command} --accept-data-loss`]);
+      await install.rolledOut();
+      await install.paste(procedure(page, '< state.backup', { 'state.backup': 'my-operator-2.backup' }), cwd);
       await assertRestored(install);
     },
   },

@@ -144,6 +144,17 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
     expect(await cluster.record()).toMatchObject({ generation: 1 });
   });
 
+  it('verifies the file in a preview while several voters still run', async ({ expect }) => {
+    await using cluster = await clusterWith(3, { a: '1' });
+    const backup = await cluster.backup();
+    expect(await cluster.restore(0, backup, [])).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('The backup is complete, and holds 1 key'),
+      err: expect.stringContaining('scale it to one replica'),
+    });
+    expect((await cluster.restore(0, Buffer.from('text'.repeat(100)), [])).err).toContain('this is not a Raft backup');
+  });
+
   it.for([
     { step: 'a preview', flags: [] },
     { step: 'a confirmed restore', flags: ['--accept-data-loss'] },

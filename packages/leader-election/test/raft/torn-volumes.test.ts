@@ -15,7 +15,11 @@ beforeAll(async () => {
 afterAll(() => group[Symbol.asyncDispose]());
 
 /** Writes the keys `early` and `late`, and leaves stopped replicas whose logs were copied between the two. */
-async function tear(cluster: RestorableCluster, ordinals: readonly number[]): Promise<void> {
+async function tear(
+  cluster: RestorableCluster,
+  ordinals: readonly number[],
+  { intact = [] as number[] } = {},
+): Promise<void> {
   const logs = ordinals.map((ordinal) => ({
     log: join(cluster.dataDir(ordinal), 'log'),
     copy: `${cluster.dataDir(ordinal)}-log`,
@@ -23,7 +27,7 @@ async function tear(cluster: RestorableCluster, ordinals: readonly number[]): Pr
   await cluster.put('early', '1');
   for (const { log, copy } of logs) await cp(log, copy, { recursive: true });
   await cluster.put('late', '2');
-  await cluster.kill(...ordinals);
+  await cluster.kill(...ordinals, ...intact);
   for (const { log, copy } of logs) {
     await rm(log, { recursive: true });
     await rename(copy, log);
@@ -72,6 +76,25 @@ describe.concurrent('volumes that were copied under writes', { timeout: 180_000 
     expect(await cluster.configMap.read(signal)).toBeUndefined();
     await cluster.configMap.vacate(signal);
     expect((await cluster.nextGrant()).state).toEqual({});
+  });
+
+  it('name an intact minority if the ConfigMap is missing, and a copy of its directory has all writes', async ({
+    expect,
+  }) => {
+    await using cluster = await RestorableCluster.start(group.client, 3);
+    await tear(cluster, [0, 1], { intact: [2] });
+    await deleteConfigMap(cluster);
+    await cluster.start(0, 1, 2);
+    expect(await cluster.logged('an earlier cluster is partly quarantined')).toContain('which can be newer: 2');
+    const copy = `${cluster.dataDir(2)}-copy`;
+    await cp(cluster.dataDir(2), copy, { recursive: true });
+    const { stdout } = await runCommand(['backup', copy]);
+    await cluster.kill(1, 2);
+    await rm(cluster.dataDir(2), { recursive: true });
+    await cluster.configMap.vacate(signal);
+    await cluster.nextGrant();
+    expect(await cluster.restore(0, stdout)).toMatchObject({ code: 0 });
+    expect((await cluster.nextGrant()).state).toEqual({ early: '1', late: '2' });
   });
 
   it('need no confirmation if ctx.replicated was never written', async ({ expect }) => {
