@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Worker } from 'node:worker_threads';
+import { RaftError } from '@k8sop/raft-core';
 import { describe, expect, it } from 'vitest';
 import { RaftConfig } from '../raft-config.ts';
 import { RaftThread, type RaftThreadListener } from './raft-thread.ts';
@@ -16,6 +17,16 @@ const listener: RaftThreadListener = {
   certificates: () => {},
   record: async () => undefined,
 };
+
+describe('a proposal', () => {
+  it('moves to the consensus thread, and leaves no copy in the main thread', async () => {
+    const settings = new RaftConfig('moved').nodeId(0).peers({ 0: '127.0.0.1:1' }).settings();
+    await using thread = (await RaftThread.open(settings, listener)).thread;
+    const command = new Uint8Array(1_000);
+    await expect(thread.propose(command)).rejects.toThrow(RaftError); // the node has not started
+    expect(command.buffer.detached).toBe(true);
+  });
+});
 
 describe('a consensus thread that has ended', () => {
   it('rejects a request with RAFT_STOPPED instead of leaving it pending', async () => {
