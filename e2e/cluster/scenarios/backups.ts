@@ -68,6 +68,13 @@ async function adviceOfWaitingPods(install: Install, message: string): Promise<A
   return JSON.parse(logs.join('').split('\n').find(isAdvice) ?? '') as Advice;
 }
 
+/** Confirms the recovery that the log advises, and restores that file of the folder into the empty cluster. */
+async function recoverAndRestore(install: Install, command: string, folder: string, file: string): Promise<void> {
+  await install.cluster.run(['sh', '-c', `${command} --accept-data-loss`]);
+  await install.rolledOut();
+  await install.paste(procedure(page, '< state.backup', { 'state.backup': file }), folder);
+}
+
 async function assertRestored(install: Install): Promise<void> {
   await votersRecorded(install, 3);
   assert.ok((await firstCounter(install)) > savedCount, 'the first reconcile continues from the backup');
@@ -107,9 +114,7 @@ export const scenarios: readonly Scenario[] = [
 
       const cwd = await mkdtemp(join(cluster.scratch, 'backups-'));
       await cluster.run(['sh', '-c', remedy.slice(remedy.indexOf('kubectl exec'))], { cwd });
-      await cluster.run(['sh', '-c', `${command} --accept-data-loss`]);
-      await install.rolledOut();
-      await install.paste(procedure(page, '< state.backup', { 'state.backup': 'my-operator-0.backup' }), cwd);
+      await recoverAndRestore(install, command, cwd, 'my-operator-0.backup');
       await assertRestored(install);
     },
   },
@@ -133,9 +138,7 @@ export const scenarios: readonly Scenario[] = [
       const cwd = await mkdtemp(join(cluster.scratch, 'backups-'));
       await install.paste(procedure(page, '/var/lib/k8sop/intact'), cwd);
       await loseVolumes(install, 2);
-      await cluster.run(['sh', '-c', `${command} --accept-data-loss`]);
-      await install.rolledOut();
-      await install.paste(procedure(page, '< state.backup', { 'state.backup': 'my-operator-2.backup' }), cwd);
+      await recoverAndRestore(install, command, cwd, 'my-operator-2.backup');
       await assertRestored(install);
     },
   },

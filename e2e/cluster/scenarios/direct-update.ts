@@ -1,8 +1,7 @@
 /** A Raft cluster with mTLS, data and snapshots goes from the oldest supported release straight to this one, and back. */
 import assert from 'node:assert/strict';
-import { prepareWithOwnSecret } from '../database.ts';
 import type { Install } from '../install.ts';
-import { membership, votersRecorded } from '../raft.ts';
+import { installRelease, rollOut } from '../raft-rollout.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
@@ -49,27 +48,16 @@ export const scenarios: readonly Scenario[] = [
     needsOldestRelease: true,
     async run(install) {
       const { current, oldest = assert.fail('there is no image of the oldest release') } = install.cluster.options;
-      install.build = oldest;
-      await prepareWithOwnSecret(install);
-      await install.apply();
-      const before = await votersRecorded(install, 3);
-      await install.settled(3);
+      const before = await installRelease(install, oldest);
       await using traffic = await Traffic.start(install);
-      const rollOut = async (build: typeof current): Promise<void> => {
-        install.build = build;
-        await install.apply();
-        await install.rolledOut();
-        await traffic.reconciled();
-        assert.deepEqual(await membership(install), before);
-      };
 
       await assertBulkKeys(install, 'bulk-of-oldest');
       const oldestSnapshot = await snapshotsAfter(install, 0);
-      await rollOut(current);
+      await rollOut(install, current, traffic, before);
       await assertBulkKeys(install, 'bulk-of-oldest');
       await assertBulkKeys(install, 'bulk-of-current');
       await snapshotsAfter(install, oldestSnapshot);
-      await rollOut(oldest);
+      await rollOut(install, oldest, traffic, before);
       await assertBulkKeys(install, 'bulk-of-oldest');
       await assertBulkKeys(install, 'bulk-of-current');
       await traffic.verify();

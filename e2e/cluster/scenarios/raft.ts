@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { procedure } from '../../harness/procedure.ts';
-import { firstRollout, installDatabase, prepareDatabase, prepareWithOwnSecret } from '../database.ts';
+import { firstRollout, installDatabase, prepareDatabase } from '../database.ts';
 import { type Install, isReady } from '../install.ts';
 import { deployRaft, loseVolumes, membership, votersRecorded } from '../raft.ts';
+import { installRelease, rollOut } from '../raft-rollout.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
@@ -33,19 +34,10 @@ export const scenarios: readonly Scenario[] = [
     needsPreviousRelease: true,
     async run(install) {
       const { current, previous = assert.fail('there is no previous release') } = install.cluster.options;
-      install.build = previous;
-      await prepareWithOwnSecret(install);
-      await install.apply();
-      const before = await votersRecorded(install, 3);
-      await install.settled(3);
+      const before = await installRelease(install, previous);
       await using traffic = await Traffic.start(install);
-      for (const build of [current, previous]) {
-        install.build = build;
-        await install.apply();
-        await install.rolledOut();
-        await traffic.reconciled();
-        assert.deepEqual(await membership(install), before);
-      }
+      await rollOut(install, current, traffic, before);
+      await rollOut(install, previous, traffic, before);
       await traffic.verify();
     },
   },
