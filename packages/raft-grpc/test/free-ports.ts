@@ -3,10 +3,13 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Below the range from which systems assign ports: another process could be given one of those while its owner is down. */
-const firstPort = 10_000;
-const portsPerWorker = 1_000;
+/**
+ * `fetch` blocks some ports up to 10,080, and the apps' tests use those above 20,000. Systems assign still higher ones, so another
+ * process could be given such a port while its owner is down.
+ */
+export const portRange = { first: 11_000, count: 9_000 };
 const workers = 10;
+const portsPerWorker = portRange.count / workers;
 
 const worker = Number(process.env['VITEST_POOL_ID'] ?? 0) % workers;
 let next = randomInt(portsPerWorker); // other test runs may use the same range
@@ -15,15 +18,23 @@ let next = randomInt(portsPerWorker); // other test runs may use the same range
 export async function freePorts(count: number): Promise<readonly number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
-    const port = firstPort + worker * portsPerWorker + (next % portsPerWorker);
+    const port = portRange.first + worker * portsPerWorker + (next % portsPerWorker);
     next += 1;
     if (await isFree(port)) ports.push(port);
   }
   return ports;
 }
 
+/** The first of `count` consecutive ports from `freePorts`. */
+export async function firstOfFreePorts(count: number): Promise<number> {
+  for (;;) {
+    const [first = 0, ...others] = await freePorts(count);
+    if (others.every((port, position) => port === first + position + 1)) return first;
+  }
+}
+
 /** Whether nothing listens on a port of this machine. */
-export async function isFree(port: number): Promise<boolean> {
+async function isFree(port: number): Promise<boolean> {
   const server = createServer();
   try {
     await once(server.listen(port, '127.0.0.1'), 'listening');
