@@ -1,35 +1,40 @@
 /** The processes of the counter in docs/how-to/embed-raft.md. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { vi } from 'vitest';
+import { firstOfFreePorts } from '../../raft-grpc/test/free-ports.ts';
+
+type Route = `${'GET' | 'POST'} /${string}`;
+
+/** A node's HTTP port is this far above its Raft port. */
+const httpOffset = 10;
+const lastId = 4;
 
 export class ReplicatedCounter implements AsyncDisposable {
   readonly #folder: string;
   readonly #base: number;
   readonly #processes = new Map<number, ChildProcess>();
+  /** What the nodes have written to stderr, and how they have exited. */
+  readonly #events: string[] = [];
 
   private constructor(folder: string, base: number) {
     this.#folder = folder;
     this.#base = base;
   }
 
-  /** `folder` has `counter.ts`. The ports are below those that the system assigns. */
+  /** `folder` has `counter.ts`. */
   static async in(folder: string): Promise<ReplicatedCounter> {
-    for (;;) {
-      const base = randomInt(10_000, 30_000);
-      const free = await Promise.all([1, 2, 3, 4, 11, 12, 13, 14].map((offset) => isFree(base + offset)));
-      if (free.every(Boolean)) return new ReplicatedCounter(folder, base);
-    }
+    return new ReplicatedCounter(folder, await firstOfFreePorts(httpOffset + lastId + 1));
   }
 
   start(...ids: readonly number[]): void {
     const options = { cwd: this.#folder, env: { BASE_PORT: `${this.#base}` } };
-    for (const id of ids)
-      this.#processes.set(
-        id,
-        spawn(process.execPath, ['counter.ts', `${id}`], { ...options, stdio: ['ignore', 'ignore', 'inherit'] }),
-      );
+    for (const id of ids) {
+      const node = spawn(process.execPath, ['counter.ts', `${id}`], options);
+      node.stderr.on('data', (chunk: Buffer) => this.#events.push(`node ${id}: ${chunk.toString()}`));
+      node.on('exit', (code, signal) => this.#events.push(`node ${id} exited with ${signal ?? code}`));
+      this.#processes.set(id, node);
+    }
   }
 
   async kill(...ids: readonly number[]): Promise<void> {
@@ -37,20 +42,27 @@ export class ReplicatedCounter implements AsyncDisposable {
     await Promise.all(running.map((one) => once(one, 'exit')));
   }
 
-  /** Follows redirects. Resolves with the body, or with the error. */
-  async request(id: number, method: 'GET' | 'POST', path: string): Promise<string> {
-    const response = fetch(`http://127.0.0.1:${this.#base + 10 + id}${path}`, { method });
-    return (await response.then((found) => found.text(), String)).trim();
+  /** Retries a request until its body matches, and resolves with that body. The error has one line, because CI's summary keeps no more. */
+  until(id: number, route: Route, expected: RegExp): Promise<string> {
+    return vi.waitFor(async () => {
+      const body = await this.#request(id, route);
+      if (expected.test(body)) return body;
+      throw new Error(`${route} at node ${id} does not match ${expected}: ${JSON.stringify([body, ...this.#events])}`);
+    }, 60_000);
+  }
+
+  /** Follows redirects. Resolves with the body, or with the error and its cause. */
+  async #request(id: number, route: Route): Promise<string> {
+    const [method = '', path = ''] = route.split(' ');
+    try {
+      const response = await fetch(`http://127.0.0.1:${this.#base + httpOffset + id}${path}`, { method });
+      return (await response.text()).trim();
+    } catch (error) {
+      return `${String(error)}: ${String((error as Error).cause)}`;
+    }
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.kill(...this.#processes.keys());
   }
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().on('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
 }
