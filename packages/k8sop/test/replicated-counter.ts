@@ -9,6 +9,7 @@ type Route = `${'GET' | 'POST'} /${string}`;
 /** A node's HTTP port is this far above its Raft port. */
 const httpOffset = 10;
 const lastId = 4;
+const number = /^\d+$/;
 
 export class ReplicatedCounter implements AsyncDisposable {
   readonly #folder: string;
@@ -40,6 +41,20 @@ export class ReplicatedCounter implements AsyncDisposable {
   async kill(...ids: readonly number[]): Promise<void> {
     const running = ids.flatMap((id) => this.#processes.get(id) ?? []).filter((one) => one.kill('SIGKILL'));
     await Promise.all(running.map((one) => once(one, 'exit')));
+  }
+
+  /** A linearizable read through this node. */
+  count(id: number): Promise<string> {
+    return this.until(id, 'GET /count', number);
+  }
+
+  /** Increments once, and resolves with the new count. After an error, such as an election's, a read shows whether it has counted. */
+  async increment(id: number): Promise<string> {
+    const before = await this.count(id);
+    const body = await this.#request(id, 'POST /increment');
+    if (number.test(body)) return body;
+    const after = await this.count(id);
+    return after === before ? await this.increment(id) : after;
   }
 
   /** Retries a request until its body matches, and resolves with that body. The error has one line, because CI's summary keeps no more. */
