@@ -51,7 +51,7 @@ const operatorGroups: readonly OptionGroup[] = [
   {
     title: 'Observe',
     text: '[Monitor](../how-to/alerts.md) covers the alerts and the log lines. You can [use your own logger](environment.md#use-your-own-logger).',
-    methods: ['probes', 'metrics', 'metricsRegistry', 'logger'],
+    methods: ['probes', 'metrics', 'logger'],
   },
   {
     title: 'Deploy and run',

@@ -30,7 +30,7 @@ export async function addVoter(loop: EffectsLoop, promotion: Promotion, options:
   const name = loop.problems.nodeName(id);
   const wait = new WaitReport(loop, { call: `addVoter(${id})`, limitMs: waitLimitMs, onWaiting });
   // A response to an earlier round may come from a node that has stopped since.
-  const { round = 0 } = loop.core.status();
+  const { round } = loop.core.status();
   for (; ; await loop.nextTick(signal)) {
     const status = loop.core.status();
     const member = memberAtLeader(status, id, name);

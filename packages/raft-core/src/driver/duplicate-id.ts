@@ -16,7 +16,7 @@ const silentLimitMs = 1_000;
 /** @throws `RAFT_CHANGE_REFUSED` if another storage with this id responds. */
 export async function untilIdIsFree(leader: Leader, { id, uuid }: Member): Promise<void> {
   const { core, problems, silence } = leader;
-  const { round = 0 } = core.status();
+  const { round } = core.status();
   for (; ; await leader.nextTick(undefined)) {
     const holder = core.status().peers.find((peer) => peer.id === id && peer.uuid !== uuid);
     if (holder === undefined) return;
