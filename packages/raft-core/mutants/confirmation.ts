@@ -114,7 +114,7 @@ export const confirmationMutants: readonly Mutant[] = [
     name: 'a repeated addVoter does not wait',
     rule: 'any-majority',
     within: 'addVoter',
-    find: 'await loop.untilKnown(index, signal);',
+    find: 'await node.loop.untilKnown(index, signal);',
     replace: '',
     test: [removed, 'repeated addVoter'],
   },

@@ -3,7 +3,7 @@ import type { Configuration, ConfigurationChange, Member } from '../configuratio
 import type { RaftStatus } from '../core/status.ts';
 import { isRaftError, RaftError } from '../errors.ts';
 import type { LogIndex, NodeId } from '../ids.ts';
-import type { EffectsLoop } from './effects-loop.ts';
+import type { NodeParts } from './assemble-node.ts';
 import { WaitReport } from './problems/wait-report.ts';
 
 /** Options of `driver.addVoter()`, which waits until the learner may be promoted. */
@@ -24,15 +24,15 @@ interface Promotion {
 const silentLimitMs = 5_000;
 const waitLimitMs = 60_000;
 
-export async function addVoter(loop: EffectsLoop, promotion: Promotion, options: AddVoterOptions): Promise<void> {
+export async function addVoter(node: NodeParts, promotion: Promotion, options: AddVoterOptions): Promise<void> {
   const { id, index } = promotion;
   const { onWaiting, signal } = options;
-  const name = loop.problems.nodeName(id);
-  const wait = new WaitReport(loop, { call: `addVoter(${id})`, limitMs: waitLimitMs, onWaiting });
+  const name = node.problems.nodeName(id);
+  const wait = new WaitReport(node, { call: `addVoter(${id})`, limitMs: waitLimitMs, onWaiting });
   // A response to an earlier round may come from a node that has stopped since.
-  const { round } = loop.core.status();
-  for (; ; await loop.nextTick(signal)) {
-    const status = loop.core.status();
+  const { round } = node.core.status();
+  for (; ; await node.loop.nextTick(signal)) {
+    const status = node.core.status();
     const member = memberAtLeader(status, id, name);
     if (id === status.id) break;
     const peer = status.peers.find((one) => one.id === id);
@@ -48,7 +48,7 @@ export async function addVoter(loop: EffectsLoop, promotion: Promotion, options:
       wait.note(rejection);
     }
   }
-  await loop.untilKnown(index, signal);
+  await node.loop.untilKnown(index, signal);
 }
 
 function memberAtLeader({ role, leaderId, configuration }: RaftStatus, id: NodeId, name: string): Member {

@@ -32,6 +32,11 @@ export class BackgroundWork {
     return this.#writes;
   }
 
+  /** Begins immediately. */
+  run(work: () => Promise<void>): void {
+    this.track(work());
+  }
+
   /** Tracks a promise until it settles. */
   track(work: Promise<void>): void {
     const tracked = work.catch(this.#options.onFailure).finally(() => {

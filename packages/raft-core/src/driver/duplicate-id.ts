@@ -7,7 +7,7 @@ import { RaftError } from '../errors.ts';
 import type { WatchParts } from './problems/watch-parts.ts';
 
 interface Leader extends WatchParts {
-  nextTick(signal: undefined): Promise<void>;
+  nextTick(): Promise<void>;
 }
 
 /** A member is replaced only after it has left a heartbeat without a response for this long. */
@@ -17,7 +17,7 @@ const silentLimitMs = 1_000;
 export async function untilIdIsFree(leader: Leader, { id, uuid }: Member): Promise<void> {
   const { core, problems, silence } = leader;
   const { round } = core.status();
-  for (; ; await leader.nextTick(undefined)) {
+  for (; ; await leader.nextTick()) {
     const holder = core.status().peers.find((peer) => peer.id === id && peer.uuid !== uuid);
     if (holder === undefined) return;
     if (id === core.id || holder.ackedRound > round) break;

@@ -3,11 +3,12 @@ import { memberOf } from '../configuration.ts';
 import type { RaftCore } from '../core/raft-core.ts';
 import type { PeerIdentity } from '../hello.ts';
 import type { NodeId } from '../ids.ts';
+import type { TraceReader, WatchedTrace } from './node-trace.ts';
 
 /** A tick that is later than this follows a pause. */
 const maxLateMs = 100;
 
-export class PeerSilence {
+export class PeerSilence implements TraceReader {
   readonly #core: RaftCore;
   readonly #heardAtMs = new Map<NodeId, number>();
   #runMs = 0;
@@ -23,14 +24,19 @@ export class PeerSilence {
     return this.#runMs;
   }
 
-  tick(nowMs: number, tickMs: number): void {
+  read(event: WatchedTrace): void {
+    if (event.type === 'tick') this.#tick(event.nowMs, event.tickMs);
+    if (event.type === 'received') this.#heard(event.sender);
+  }
+
+  #tick(nowMs: number, tickMs: number): void {
     this.#runMs += Math.min(nowMs - (this.#lastTickMs ?? nowMs), tickMs + maxLateMs);
     this.#lastTickMs = nowMs;
     if (this.#core.role !== 'leader') this.#notLeaderAtMs = this.#runMs;
   }
 
   /** Another storage with a member's id does not count. */
-  heard({ id, uuid }: PeerIdentity): void {
+  #heard({ id, uuid }: PeerIdentity): void {
     if (memberOf(this.#core.configuration, id)?.uuid === uuid) this.#heardAtMs.set(id, this.#runMs);
   }
 

@@ -1,24 +1,31 @@
 /**
  * Reads the stored entries that a leader sends to lagging peers. The core requests them for one message at a time, and each read of the
- * store takes a turn of the event loop, in which a busy leader appends more than that. So the store is read in larger blocks.
+ * store takes a turn of the event parts, in which a busy leader appends more than that. So the store is read in larger blocks.
  */
 import { memberOf } from '../configuration.ts';
 import type { EntryRequest } from '../core/effect.ts';
+import type { RaftCore } from '../core/raft-core.ts';
 import type { Entry } from '../entry.ts';
 import type { LogIndex, NodeId } from '../ids.ts';
-import type { DriverLoop } from './driver-loop.ts';
+import type { LogStore, WaitOptions } from '../ports/log-store.ts';
+
+interface ReadAheadParts {
+  readonly store: Pick<LogStore, 'read'>;
+  readonly core: RaftCore;
+  readonly wait: WaitOptions;
+}
 
 const blockBytes = 4 * 1024 * 1024;
 const blockEntries = 4_096;
 const messageEntries = 1_024;
 
 export class ReadAhead {
-  readonly #loop: DriverLoop;
+  readonly #parts: ReadAheadParts;
   /** The last block of each member. A leader replaces none of its entries, so a block is valid while this node leads. */
   #blocks = new Map<NodeId, readonly Entry[]>();
 
-  constructor(loop: DriverLoop) {
-    this.#loop = loop;
+  constructor(parts: ReadAheadParts) {
+    this.#parts = parts;
   }
 
   /** @throws `STORAGE_OUT_OF_RANGE` if the log lacks `from`; `STORAGE_CORRUPT`. */
@@ -39,17 +46,16 @@ export class ReadAhead {
 
   /** A store may return a single entry, and the core needs two if there are. */
   async #readBlock(from: LogIndex): Promise<readonly Entry[]> {
-    const { options, core } = this.#loop;
-    const wait = this.#loop.wait();
-    const first = await options.store.read({ from, to: from, maxBytes: blockBytes }, wait);
+    const { store, core, wait } = this.#parts;
+    const first = await store.read({ from, to: from, maxBytes: blockBytes }, wait);
     const to = Math.min(core.status().durableIndex, from + blockEntries);
-    const rest = to > from ? await options.store.read({ from: from + 1, to, maxBytes: blockBytes }, wait) : [];
+    const rest = to > from ? await store.read({ from: from + 1, to, maxBytes: blockBytes }, wait) : [];
     return [...first, ...rest];
   }
 
   #dropFormerMembers(): void {
     for (const peer of this.#blocks.keys()) {
-      if (memberOf(this.#loop.core.configuration, peer) === undefined) this.#blocks.delete(peer);
+      if (memberOf(this.#parts.core.configuration, peer) === undefined) this.#blocks.delete(peer);
     }
   }
 }

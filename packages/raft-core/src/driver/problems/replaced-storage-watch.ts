@@ -3,28 +3,36 @@ import { memberOf } from '../../configuration.ts';
 import type { PeerIdentity } from '../../hello.ts';
 import type { NodeId } from '../../ids.ts';
 import type { Message } from '../../message.ts';
-import type { WatchParts } from './watch-parts.ts';
+import type { TraceReader, WatchedTrace } from '../node-trace.ts';
+import { isFromLeader, type WatchParts } from './watch-parts.ts';
 
 const ignoredLimitMs = 5_000;
 const advice =
   'stop it if another machine has replaced it. If not, start it on its newer data directory, or move its directory aside and start it on an empty one';
 
-export class ReplacedStorageWatch {
+export class ReplacedStorageWatch implements TraceReader {
   readonly #parts: WatchParts;
+  /** This node waits for a snapshot or for its disk. */
+  readonly #isBusy: () => boolean;
   /** By peer, the first and the last of the consecutive messages which show that the leader ignores the follower. */
   readonly #streaks = new Map<NodeId, { readonly firstMs: number; readonly lastMs: number }>();
 
-  constructor(parts: WatchParts) {
+  constructor(parts: WatchParts, isBusy: () => boolean) {
     this.#parts = parts;
+    this.#isBusy = isBusy;
   }
 
-  /**
-   * A leader that accepts a follower's responses sends it an append, a snapshot or a commit index.
-   * `isBusy`: this node waits for a snapshot or for its disk.
-   */
-  fromLeader(message: Message, isBusy: boolean): void {
+  read(event: WatchedTrace): void {
+    if (event.type !== 'received') return;
+    const { message, sender } = event;
+    if (isFromLeader(this.#parts, message, sender)) this.#fromLeader(message);
+    else if (this.#parts.core.role === 'leader' && message.type === 'heartbeatResponse') this.#fromFollower(sender);
+  }
+
+  /** A leader that accepts a follower's responses sends it an append, a snapshot or a commit index. */
+  #fromLeader(message: Message): void {
     const { problems } = this.#parts;
-    this.#note(message.from, message.type === 'heartbeat' && message.commit === 0 && !isBusy);
+    this.#note(message.from, message.type === 'heartbeat' && message.commit === 0 && !this.#isBusy());
     if (!this.#hasLasted(message.from)) return;
     const problem = `the leader, ${problems.nodeName(message.from)}, ignores this node or cannot hear it`;
     problems.report(
@@ -33,7 +41,7 @@ export class ReplacedStorageWatch {
     );
   }
 
-  fromFollower({ id, uuid }: PeerIdentity): void {
+  #fromFollower({ id, uuid }: PeerIdentity): void {
     const { core, problems } = this.#parts;
     const member = memberOf(core.configuration, id);
     this.#note(id, member !== undefined && member.uuid !== uuid);
