@@ -128,7 +128,7 @@ function isCreator(member: ts.Declaration): boolean {
   return !ts.isMethodDeclaration(member) || (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0;
 }
 
-/** A row for a public constructor or method. An overload has its own row if it has a description, which a deprecated one lacks. */
+/** A row for a public constructor or method. An overload has its own row if it has a description. */
 function rowOf(member: ts.ClassElement | ts.TypeElement, owner = 'Kind'): string[] {
   if (!ts.isFunctionLike(member) || ts.isAccessor(member)) return [];
   if ((ts.getCombinedModifierFlags(member) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0) return [];

@@ -1,10 +1,11 @@
 /** What `k8sop deploy` refuses, removes and explains. The deploy model checks the order of a rollout. */
 import type { ApiServerOptions, DenyRule } from '@k8sop/apiserver';
 import { ConfigMap, type KubeObject, Namespace, PersistentVolumeClaim } from '@k8sop/builders';
+import { isCrd } from '@k8sop/builders/internal';
 import { ClusterRole, Deployment, Lease, Pod } from '@k8sop/builders/kinds';
 import { describe, expect, it, vi } from 'vitest';
 import { Cluster, resourceOf, titleOf } from '../src/commands/installation/cluster.ts';
-import { isConfiguration, isCrd, otherInstallations } from '../src/commands/installation/installation.ts';
+import { isConfiguration, otherInstallations } from '../src/commands/installation/installation.ts';
 import { inventoryLabel, inventoryOf } from '../src/commands/installation/inventory.ts';
 import { missingSourcesAdvice } from '../src/commands/installation/missing-sources.ts';
 import { assertNamespaces, checkedRollout } from '../src/commands/installation/preflight.ts';

@@ -1,8 +1,9 @@
 /** What `k8sop deploy` waits for: the Lease of another command, the API server, and pods that stay ready. */
 import type { KubeObject } from '@k8sop/builders';
+import { isCrd } from '@k8sop/builders/internal';
 import { Deployment, Event, Lease, Node, Pod, StatefulSet } from '@k8sop/builders/kinds';
 import { describe, expect, it } from 'vitest';
-import { isCrd, type Release } from '../src/commands/installation/installation.ts';
+import { type Release } from '../src/commands/installation/installation.ts';
 import { checkedRollout } from '../src/commands/installation/preflight.ts';
 import type { Crd } from '../src/commands/installation/refusals.ts';
 import type { Step } from '../src/commands/installation/rollout-steps.ts';

@@ -14,6 +14,7 @@ import {
   type PeerAddressChange,
   type PeerDiscovery,
 } from '@k8sop/raft-core';
+import { cancellable } from '@k8sop/raft-core/internal';
 import { monotonicClock } from '@k8sop/raft-core/node';
 import { PeerChanges } from './peer-changes.ts';
 import { assertHeadlessService, type HeadlessService, podDnsName, serviceDnsName } from './pod-identity.ts';
@@ -93,8 +94,8 @@ export class HeadlessServiceDiscovery implements PeerDiscovery {
     if (!due) return peer.address;
     peer.lookup ??= this.#lookUp(id, peer);
     return peer.address === undefined
-      ? abortable(peer.lookup, signal)
-      : abortable(Promise.race([peer.lookup, this.#after(this.#freshAnswerMs, peer.address)]), signal);
+      ? cancellable(peer.lookup, signal)
+      : cancellable(Promise.race([peer.lookup, this.#after(this.#freshAnswerMs, peer.address)]), signal);
   }
 
   refresh(id: NodeId): void {
@@ -121,8 +122,8 @@ export class HeadlessServiceDiscovery implements PeerDiscovery {
     const { signal } = stop;
     const cancel = this.#clock.setTimer(lookupLimitMs, () => stop.abort(new Error('the lookup took too long')));
     const [hosts, services] = await Promise.allSettled([
-      abortable(this.#resolver.addresses(name, { signal }), signal),
-      abortable(this.#resolver.services(this.#srvName, { signal }), signal),
+      cancellable(this.#resolver.addresses(name, { signal }), signal),
+      cancellable(this.#resolver.services(this.#srvName, { signal }), signal),
     ]);
     cancel();
     peer.lookup = undefined;
@@ -149,15 +150,4 @@ export class HeadlessServiceDiscovery implements PeerDiscovery {
 /** The known host while DNS still names it, else the first in sorted order: the order of the records never matters. */
 function chooseHost(hosts: readonly string[], known: string | undefined): string | undefined {
   return known !== undefined && hosts.includes(known) ? known : [...hosts].sort()[0];
-}
-
-async function abortable<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  const { promise, reject } = Promise.withResolvers<never>();
-  const abort = (): void => reject(signal.reason);
-  signal.addEventListener('abort', abort, { once: true });
-  try {
-    return await Promise.race([work, promise]);
-  } finally {
-    signal.removeEventListener('abort', abort);
-  }
 }

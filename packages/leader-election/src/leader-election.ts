@@ -1,5 +1,6 @@
 /** Leadership for code other than reconcilers: check it, wait for it, and run work that is aborted when it is lost. */
 import { type Leadership, type LeadershipGate, RuntimeError } from '@k8sop/runtime';
+import { untilAborted, unlessAborted } from '@k8sop/runtime/internal';
 
 /** Leadership for programs other than operators: check it, wait for it, and guard work with it. */
 export class LeaderElection implements AsyncDisposable {
@@ -34,7 +35,7 @@ export class LeaderElection implements AsyncDisposable {
       ended.throwIfAborted();
       const current = this.#current;
       if (current !== undefined) return current;
-      await Promise.race([this.#won.promise, rejected(ended)]);
+      await unlessAborted(this.#won.promise, ended);
     }
   }
 
@@ -67,19 +68,8 @@ export class LeaderElection implements AsyncDisposable {
     this.#mayWork = true;
     this.#won.resolve(leadership);
     this.#won = Promise.withResolvers();
-    await new Promise<void>((done) => {
-      if (leadership.signal.aborted) done();
-      else leadership.signal.addEventListener('abort', () => done(), { once: true });
-    });
+    await untilAborted(leadership.signal);
     this.#mayWork = false;
     await Promise.all(this.#working);
   }
-}
-
-/** Rejects with the reason of `signal`, once it aborts. */
-export function rejected(signal: AbortSignal): Promise<never> {
-  return new Promise((_, reject) => {
-    if (signal.aborted) reject(signal.reason as Error);
-    else signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-  });
 }

@@ -3,6 +3,7 @@
  * same or another term is granted. Where the lease comes from (Raft in shared memory, a Lease object) is not known here.
  */
 import { type Clock, type Leadership, type LeadershipGate, RuntimeError, sleep, type Timer } from '@k8sop/runtime';
+import { untilAborted } from '@k8sop/runtime/internal';
 
 /** One won term. `remainingMs` reflects every renewal and is correct even when the event loop is late. */
 export interface GrantedLease {
@@ -183,13 +184,6 @@ export class LeaseGate implements LeadershipGate {
     this.#changed.resolve();
     this.#changed = Promise.withResolvers<void>();
   }
-}
-
-function untilAborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }
 
 class HeldLeadership implements Leadership {

@@ -31,6 +31,20 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   return ring.add(callback);
 }
 
+/** Resolves when `signal` aborts. */
+export function untilAborted(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => void onAbort(signal, resolve));
+}
+
+/** Settles as `work` does, or rejects with the reason of `signal` as soon as it aborts. The work itself continues. */
+export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined) return work;
+  return new Promise((resolve, reject) => {
+    const stopListening = onAbort(signal, () => reject(signal.reason as Error));
+    work.finally(stopListening).then(resolve, reject);
+  });
+}
+
 /** Why `signal` aborted, as an error even when the caller gave another value. */
 export function abortReason(signal: AbortSignal): Error {
   const reason: unknown = signal.reason;

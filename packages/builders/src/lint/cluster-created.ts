@@ -8,8 +8,8 @@
  * creates `shop-app`.
  */
 import type { V1StatefulSet } from '../gen/apps/v1.ts';
+import { isCustom } from '../kinds/kind-class.ts';
 import type { KubeObject } from '../kinds/kind.ts';
-import { groupOf } from '../syntax/api-group.ts';
 
 /** ConfigMaps that each namespace gets. */
 const configMapsOfNamespace = new Set(['kube-root-ca.crt', 'openshift-service-ca.crt']);
@@ -55,15 +55,6 @@ function isClaimOf({ metadata, spec }: V1StatefulSet, name: string): boolean {
     const prefix = `${template.metadata?.name ?? ''}-${metadata?.name ?? ''}-`;
     return name.startsWith(prefix) && /^\d+$/.test(name.slice(prefix.length));
   });
-}
-
-/** Groups that Kubernetes serves itself: `apps`, `storage.k8s.io`; `gateway.networking.k8s.io` is none of them. */
-const builtInGroup = /^([a-z]*|([a-z]+|rbac\.authorization|flowcontrol\.apiserver|internal\.apiserver)\.k8s\.io)$/;
-
-/** True for custom resources: some operator acts on them. */
-export function isCustom({ apiVersion }: KubeObject): boolean {
-  const group = groupOf(apiVersion);
-  return !builtInGroup.test(group);
 }
 
 /** Fields that name objects that must already exist: references, and pod templates. */

@@ -4,9 +4,9 @@
  */
 import { checkCrd } from '../crd/check/check-crd.ts';
 import { crdWarnings } from '../crd/check/crd-warnings.ts';
-import type { CustomResourceDefinition } from '../crd/custom-resource-definition.ts';
 import type { StructuralSchema } from '../crd/schema/structural-schema.ts';
 import { defaultValue, findUnknownFields, pruneValue, valueProblem } from '../crd/schema/structural-value.ts';
+import { isCrd } from '../kinds/kind-class.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { definitionOf } from '../schema/definitions.ts';
 import { extraFields } from '../schema/extra-fields.ts';
@@ -45,8 +45,4 @@ export function lintCustomResource(object: KubeObject, { objects }: Inventory, r
     const end = problem.indexOf(': ');
     report('custom-resource-invalid', problem.slice(1, end), problem.slice(end + 2));
   }
-}
-
-function isCrd(object: KubeObject): object is CustomResourceDefinition {
-  return object.kind === 'CustomResourceDefinition' && object.apiVersion === 'apiextensions.k8s.io/v1';
 }

@@ -2,6 +2,7 @@
 import type { Manifests } from '@k8sop/builders';
 import { loadOperator } from '@k8sop/builders/command';
 import { crdWarnings, type CustomResourceDefinition } from '@k8sop/builders/crd';
+import { isCrd } from '@k8sop/builders/internal';
 import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
 import type { DeployOptions } from '@k8sop/operator';
 import { CommandError } from './command-error.ts';
@@ -110,7 +111,7 @@ export async function withEnvironment<T>(
 
 /** Warnings of lost fields, and what the user still has to provide. */
 export function* remindersOf({ objects }: Manifests, { image }: DeployOptions): Generator<string> {
-  for (const crd of objects.filter(({ kind }) => kind === 'CustomResourceDefinition')) {
+  for (const crd of objects.filter(isCrd)) {
     for (const { code, message } of crdWarnings(crd as CustomResourceDefinition)) {
       if (code === 'CRD_VERSION') yield `warning: ${crd.metadata.name}: ${message}`;
     }

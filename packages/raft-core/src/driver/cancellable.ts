@@ -5,9 +5,9 @@ export async function cancellable<T>(work: Promise<T>, signal: AbortSignal): Pro
   const cancelled = Promise.withResolvers<never>();
   const abort = (): void => cancelled.reject(signal.reason);
   signal.addEventListener('abort', abort, { once: true });
+  if (signal.aborted) abort();
   try {
-    signal.throwIfAborted();
-    return await Promise.race([work, cancelled.promise]);
+    return await Promise.race([cancelled.promise, work]);
   } finally {
     signal.removeEventListener('abort', abort);
   }

@@ -1,4 +1,4 @@
-/** A clock that moves only when the test advances it: the `Clock` port for tests. raft-core may import no other package's clock. */
+/** The `Clock` port for tests. Unlike the runtime's manual clock, it models deferred callbacks and paused processes. */
 import type { Clock } from '../ports/clock.ts';
 
 interface Timer {

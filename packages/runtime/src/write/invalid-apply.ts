@@ -1,11 +1,11 @@
 /** The API server validates a manifest after merging it with the fields of other managers, and its error does not name them. */
+import { isCustom } from '@k8sop/builders/internal';
 import { isServerStatus, StatusError } from '../client/status-error.ts';
 import type { KubeObject } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
 import { manifestOf, type Tried } from './attempt.ts';
 import { applyEntry, type FieldSet, foreignEntries } from './field-set.ts';
 import { mergedContent } from './merged-content.ts';
-import { isCustom } from './missed-content.ts';
 import type { ApplyRequest } from './object-writer.ts';
 import { readCurrent } from './same-object.ts';
 

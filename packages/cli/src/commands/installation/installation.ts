@@ -1,5 +1,6 @@
 /** Reads what is installed of an operator, for comparison with its next release. */
 import type { KubeObject, Manifests } from '@k8sop/builders';
+import { isCrd } from '@k8sop/builders/internal';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import * as kinds from '@k8sop/builders/kinds';
 import { grantKinds, installedGrants, lockOf } from '@k8sop/operator/plan';
@@ -61,10 +62,6 @@ export function nameOf({ metadata: { name = '', namespace = '' } }: KubeObject):
 
 export function isConfiguration({ kind }: Pick<KubeObject, 'kind'>): boolean {
   return kind.endsWith('WebhookConfiguration');
-}
-
-export function isCrd({ kind }: KubeObject): boolean {
-  return kind === 'CustomResourceDefinition';
 }
 
 export function isOfK8sop({ metadata }: KubeObject): boolean {

@@ -1,6 +1,7 @@
 /** The form of an object during a rollout, which serves the old and the new pods. A failed rollout thus leaves the old pods working. */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
+import { isCrd } from '@k8sop/builders/internal';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type {
   V1CustomResourceDefinition as Crd,
@@ -25,7 +26,7 @@ const allowances: Readonly<Record<string, readonly string[]>> = {
 export function interimOf(wanted: KubeObject, installed: KubeObject | undefined): KubeObject {
   if (isConfiguration(wanted)) return { ...wanted, webhooks: interimWebhooks(wanted, installed) } as KubeObject;
   if (installed === undefined) return wanted;
-  if (wanted.kind === 'CustomResourceDefinition') return interimCrd(wanted as Crd, installed as Crd) as KubeObject;
+  if (isCrd(wanted)) return interimCrd(wanted as Crd, installed as Crd) as KubeObject;
   const path = allowances[wanted.kind];
   return path === undefined ? wanted : (withEntriesOf(installed, wanted, path) as KubeObject);
 }

@@ -1,12 +1,13 @@
 /** Finds out what differs, and what would fail, before the first write. */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
+import { isCrd } from '@k8sop/builders/internal';
 import { isStatusError } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
 import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, resourceOf, titleOf } from './cluster.ts';
-import { type Installation, isCrd, isOfK8sop, nameOf, readInstallation, type Release } from './installation.ts';
+import { type Installation, isOfK8sop, nameOf, readInstallation, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
 import { isAllowed } from './permissions.ts';
 import { imageAnnotations } from './previous-image.ts';

@@ -1,5 +1,6 @@
 /** The states of a cluster in which `k8sop deploy` does not start. The checks need no image, so they run before the build. */
 import type { KubeObject } from '@k8sop/builders';
+import { isCrd } from '@k8sop/builders/internal';
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { CustomResourceDefinition, type Kind } from '@k8sop/builders/kinds';
 import { CommandError } from '../command-error.ts';
@@ -7,7 +8,7 @@ import { isWorkload } from '../workload.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';
 import { foreignCrdLoss } from './foreign-crd.ts';
 import { immutableChange } from './immutable-fields.ts';
-import { type Installation, isCrd, isOfK8sop, nameOf, type Release } from './installation.ts';
+import { type Installation, isOfK8sop, nameOf, type Release } from './installation.ts';
 import { type InstallationName, inventoryLabel, inventoryOf } from './inventory.ts';
 import { isOfOwnChart, managingTool, unmarkCommands } from './other-tools.ts';
 import { stoppedWorkloads } from './rollout-steps.ts';

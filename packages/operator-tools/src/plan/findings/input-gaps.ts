@@ -1,5 +1,5 @@
 /** What the operator needs and the input of the plan lacks. */
-import { kindOf } from '@k8sop/builders/kinds';
+import { isCustom } from '@k8sop/builders/internal';
 import type { ResourceKind } from '@k8sop/runtime';
 import { groupKind, resourceName } from '../identity.ts';
 import type { NeededKind } from '../input/operator-needs.ts';
@@ -56,7 +56,7 @@ export class InputGaps {
       findings[0] = `the input has no ${plural}; the plan assumes the cluster has none`;
     }
     const hasCrd = this.#snapshot.objects.some((one) => one.metadata.name === resource && groupKind(one) === crdKind);
-    if (kind.ownCrd && !hasCrd && kindOf(kind.apiVersion, kind.kind) === undefined) {
+    if (kind.ownCrd && !hasCrd && isCustom(kind)) {
       const why = this.#snapshot.coverage?.some((one) => one.kind === crdKind && one.result === 'forbidden')
         ? `cannot get CRD ${resource} (forbidden)`
         : `the input lacks CRD ${resource}`;

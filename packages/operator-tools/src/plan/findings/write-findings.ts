@@ -1,5 +1,5 @@
 /** Decides whether each change of a plan is as harmless as it looks: by the allow-list, the admission gates, and the real server. */
-import { kindOf } from '@k8sop/builders/kinds';
+import { isCustom } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import type { DryRun, DryRunResult, WriteRequest } from '../input/server-dry-run.ts';
@@ -114,7 +114,7 @@ function checksOf({ history, written }: ChangedObject, gates: AdmissionGates): C
   });
   const template = podTemplateOf(object);
   const hasNewPods = isNew || templateChanges > 0 || hasMoreReplicas(history);
-  if (template === undefined || !hasNewPods || kindOf(object.apiVersion, object.kind) === undefined) return checks;
+  if (template === undefined || !hasNewPods || isCustom(object)) return checks;
   const metadata = { namespace: object.metadata.namespace ?? '', labels: template.metadata?.labels ?? {} };
   const write = { object: { apiVersion: 'v1', kind: 'Pod', metadata }, resource: 'pods', operation: 'CREATE' } as const;
   return [...checks, { write, requests: undefined, gates: gates.of(write) }];
