@@ -20,17 +20,17 @@ const image = {
 
 const values: Readonly<Record<string, readonly [description: string, schema: object]>> = {
   image: ['a string, or { repository, tag, digest, pullPolicy }', optional(['string', 'object'], image)],
-  replicas: ['more than 1 needs leader election', optional(['integer'], { minimum: 0 })],
+  replicas: ['more than 1 needs .withLeaderElection()', optional(['integer'], { minimum: 0 })],
   env: [
     'such as { LOG_FORMAT: json }, or a list as in a container',
     optional(['object', 'array'], { ...scalars, ...listOf('name') }),
   ],
   envFrom: ['such as [{ secretRef: { name: registry } }]', optional(['array'], listOf())],
-  resources: ['such as { requests: { cpu: 250m } }', optional(['object'])],
-  nodeSelector: ['such as { disk: fast }', optional(['object'], scalars)],
-  tolerations: ['as in a pod', optional(['array'], listOf())],
-  affinity: ['as in a pod', optional(['object'])],
-  imagePullSecrets: ['such as [{ name: registry }]', optional(['array'], listOf())],
+  resources: ["such as { requests: { cpu: 250m } }; replaces the chart's", optional(['object'])],
+  nodeSelector: ["such as { disk: fast }; replaces the chart's", optional(['object'], scalars)],
+  tolerations: ["as in a pod; replaces the chart's", optional(['array'], listOf())],
+  affinity: ["as in a pod; replaces the chart's", optional(['object'])],
+  imagePullSecrets: ["such as [{ name: registry }]; replaces the chart's", optional(['array'], listOf())],
   podAnnotations: ['such as { example.com/team: storage }', optional(['object'], scalars)],
   serviceAccountAnnotations: ['such as { eks.amazonaws.com/role-arn: ROLE }', optional(['object'], scalars)],
   extraVolumes: ['such as [{ name: scratch, emptyDir: {} }]', optional(['array'], listOf('name'))],
