@@ -1,5 +1,5 @@
 /** For which architectures `k8sop deploy` builds. */
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { platformOfNodes } from '../src/commands/installation/deploy/image-platform.ts';
 import { applyAll, type SimulatedCluster, simulatedCluster } from './deployer.ts';
 
@@ -34,7 +34,7 @@ it.each<[string, Parameters<typeof platformOfNodes>[1]]>([
   ['amd64,arm64', {}],
   ['arm64', { nodeSelector: { pool: 'arm64' } }],
   ['riscv64', { nodeSelector: { 'kubernetes.io/arch': 'riscv64' } }],
-  ['amd64,arm64,s390x', { nodeSelector: { pool: 'scaled-to-zero' } }],
+  ['amd64', { nodeSelector: { pool: 'amd64' } }],
   ['amd64,arm64,s390x', { tolerations: [{ key: 'team', value: 'bank' }] }],
   ['amd64,arm64,s390x', { tolerations: [{ operator: 'Exists' }] }],
   ['amd64,arm64', { tolerations: [{ key: 'team', value: 'shop' }] }],
@@ -48,16 +48,9 @@ it.each<[string, Parameters<typeof platformOfNodes>[1]]>([
   expect(await platformOfNodes(t.cluster, pod)).toBe(architectures.replaceAll(/\w+/g, 'linux/$&'));
 });
 
-const guess = expect.stringMatching(/linux\/amd64,linux\/arm64,linux\/s390x; .* --platform$/);
-
-it.each<[string, Parameters<typeof platformOfNodes>[1], unknown[]]>([
-  ['no node is eligible', { nodeSelector: { pool: 'scaled-to-zero' } }, [guess]],
-  ['a cordoned node is eligible', { nodeSelector: { pool: 'amd64' } }, []],
-  ['an affinity names the architecture', onEmptyPool('In', 'amd64'), []],
-])('warns only if it has to guess the architecture: %s', async (_, pod, warnings) => {
-  using warn = vi.spyOn(t.cluster.session, 'warn');
-  await platformOfNodes(t.cluster, pod);
-  expect(warn.mock.calls.flat()).toEqual(warnings);
+it('asks for --platform if no node fits the pods, and no affinity names an architecture', async () => {
+  const platform = platformOfNodes(t.cluster, { nodeSelector: { pool: 'scaled-to-zero' } });
+  await expect(platform).rejects.toMatchObject({ code: 'PLATFORM_UNKNOWN' });
 });
 
 it('asks for --platform without nodes', async () => {

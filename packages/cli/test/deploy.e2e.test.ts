@@ -257,14 +257,15 @@ describe.concurrent('k8sop deploy', () => {
     });
   });
 
-  it('warns if only the pods have the variable that limits what the operator watches', async () => {
+  it('stops if only the pods have the variable that limits what the operator watches', async () => {
     await using t = await startCluster();
     await t.kubectl.run(['create', 'namespace', 'shop']);
     await t.kubectl.run(['create', 'configmap', 'scope', '--namespace=shop', '--from-literal=WATCH=default']);
     expect(await t.start([...deploying('shop:1'), '--env-from=configmap/scope']).ended).toMatchObject({
-      code: 0,
+      code: 1,
       err: expect.stringContaining('so the RBAC of this release does not fit them'),
     });
+    expect((await t.kubectl.run(['get', 'clusterrole', 'shop'])).stderr).toContain('NotFound');
   });
 
   it('names the server that it cannot reach', async () => {
