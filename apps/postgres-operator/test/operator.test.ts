@@ -87,6 +87,23 @@ it('gives no password for a role whose database was renamed', async () => {
   expect(await contents()).toEqual(before);
 });
 
+it.each([
+  ['dropped', `drop database ${id(name)}`, []],
+  ['closed', `alter database ${id(name)} allow_connections false`, [{ datallowconn: false }]],
+])('reports a database that someone has %s, and leaves it so until it is restored', async (_, statement, left) => {
+  await using t = await testOperator(operator, options);
+  await t.apply(retained);
+  await untilReason(t, 'Created');
+  await sql(statement);
+  await t.apply(disposable);
+  await untilReason(t, 'Unavailable');
+  expect(await sql('select datallowconn from pg_database where oid >= 16384')).toEqual(left);
+
+  await sql(`drop database if exists ${id(name)}`);
+  await sql(`create database ${id(name)} owner ${id(name)}`);
+  await untilReason(t, 'Created');
+});
+
 it('retries until the name is free', async () => {
   await sql(`create database ${id(name)}`);
   await using t = await testOperator(operator, options);
