@@ -14,7 +14,7 @@ export function monitoringOf(deployment: Deployment, contributions: Contribution
     alert,
     expr,
     for: wait,
-    labels: { severity: 'warning' },
+    labels: { namespace, severity: 'warning' }, // an AlertmanagerConfig routes only the alerts of its own namespace
     annotations: { summary: `${name}: ${summary}` },
   }));
   const object = (kind: string, spec: object): KubeObject =>
