@@ -4,9 +4,9 @@
  * acknowledged, and a replicated value below it is a lost write, which is logged and never repaired.
  */
 import { Container, Deployment } from '@k8sop/builders';
-import { Action, type Context, Operator, RaftConfig } from '@k8sop/operator';
-import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
+import { Action, type Context, Operator } from '@k8sop/operator';
 import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
+import { stageElection } from '../harness/stage-election.ts';
 import { acknowledgedAnnotation } from './ledger.ts';
 
 const encoder = new TextEncoder();
@@ -32,8 +32,4 @@ async function reconcile(ctx: Context<typeof WebApp>): Promise<Action> {
   return Action.requeue('5m');
 }
 
-await Operator.for(WebApp)
-  .reconcile(reconcile)
-  .owns(Deployment)
-  .withLeaderElection(new RaftConfig(operatorName).serviceName(peerServiceName))
-  .run();
+await Operator.for(WebApp).reconcile(reconcile).owns(Deployment).withLeaderElection(stageElection).run();

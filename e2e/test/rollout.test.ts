@@ -1,4 +1,4 @@
-/** A rolling update and 3 → 5 → 3 under load, with memory storage: each pod that leaves takes all it knew along. */
+/** A rolling update and 3 → 5 → 3 under load. */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { converged } from '../chaos/ledger.ts';
@@ -16,7 +16,6 @@ let load: SteadyLoad;
 beforeAll(async () => {
   stage = await Stage.open({
     replicas: 5,
-    disk: false,
     program: fileURLToPath(new URL('../chaos/ledger-operator.ts', import.meta.url)),
     signal: over.signal,
     onLine: (line) => lost.push(...[line].filter(({ msg }) => msg === 'ledger: lost')),

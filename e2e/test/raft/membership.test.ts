@@ -22,7 +22,7 @@ describe('membership', { timeout: 120_000 }, () => {
   });
 
   it('with memory storage, a terminated leader leaves without failing a reconcile, and returns as a new member', async () => {
-    const stage = await openBusyStage({ disk: false, env: { REPLICATE: 'yes' } });
+    const stage = await openBusyStage({ disk: false });
     await createWebApps(stage.api, 20, { from: 1 });
     stage.start(0, 1, 2);
     const before = await stage.awaitVoters(3);

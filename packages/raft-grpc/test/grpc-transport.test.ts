@@ -406,6 +406,8 @@ describe('Identify and Join', () => {
 describe('options', () => {
   it.each([
     { why: 'an invalid port', options: { port: 70_000 }, says: 'port 70000' },
+    { why: 'neither tls nor a host', options: {}, says: 'tls is missing' },
+    { why: 'no tls on all addresses', options: { host: '0.0.0.0' }, says: 'tls is missing' },
     {
       why: 'mtls without names',
       options: { tls: { mode: 'mtls', files: { certFile: '', keyFile: '', caFile: '' }, reloadMs: 1 } as const },

@@ -129,6 +129,6 @@ export function* remindersOf({ objects }: Manifests, { image }: DeployOptions): 
   if (objects.some(({ kind }) => kind === 'Certificate')) return;
   for (const { secret } of volumes) {
     if (workload.kind !== 'StatefulSet' || secret?.secretName !== `${workload.metadata.name}-tls`) continue;
-    yield `the pods wait for the Secret ${secret.secretName} with tls.crt, tls.key and ca.crt; create it, call .certificates('managed') on RaftConfig, or pass --cert-manager`;
+    yield `the pods wait for the Secret ${secret.secretName} with tls.crt, tls.key and ca.crt; create it, or pass --cert-manager`;
   }
 }

@@ -2,7 +2,6 @@
  * Every way to start a Raft node gives the same guarantees. Each row or comment that singles out an entrance is an intended difference.
  *
  * A full disk needs a mount namespace, so `full-disk.e2e.test.ts` has it: all entrances pass on the same report of the driver.
- * `startup-warnings.test.ts` has plaintext, of which a manager does not warn on loopback.
  */
 import { corruptLog, MembershipConfigMap } from '@k8sop/leader-election/test-support';
 import { assert, describe, expect, it, vi } from 'vitest';
@@ -96,6 +95,19 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
     expect(await cluster.reported(entrance.report)).toHaveLength(1);
   });
 
+  it('a single manager with expect does not begin empty beside its quarantined state, also at a later start', async () => {
+    await using cluster = await EnteredCluster.start(withExpect, 1);
+    await cluster.write('paid');
+    await cluster.stop(0);
+    await corruptLog(cluster.group.dataDir(0));
+    for (const failures of [1, 2]) {
+      await cluster.start(0);
+      const refusal = /the start failed: STORAGE_CORRUPT: the only copy of the state is corrupt, and is in .*corrupt-1/;
+      await vi.waitFor(async () => expect(await cluster.reported(refusal)).toHaveLength(failures), waitMs);
+      await cluster.stop(0);
+    }
+  });
+
   it.each(all)('$name rejects a value that is not bytes, and names its type', async (entrance) => {
     await using cluster = await EnteredCluster.start(entrance, 1);
     await cluster.write('paid');
@@ -115,9 +127,32 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
     expect(cluster.reports).toHaveLength(1);
   });
 
-  // Only an operator can have memory storage by omission. A membership ConfigMap shows that a generation was lost.
+  // Only an operator can have memory storage by omission.
+  it('an operator in memory leads and reads, and rejects each write', async () => {
+    await using cluster = await EnteredCluster.start(operator, 1, 'memory');
+    expect(await cluster.read()).toBeUndefined();
+    await expect(cluster.writeOn(0, Buffer.from('paid'))).rejects.toThrow(/needs a volume.*K8SOP_RAFT_DATA_DIR/);
+    expect(await cluster.read()).toBeUndefined();
+  });
+
+  // Without a membership ConfigMap, nothing shows that there was a cluster.
+  it.each([operator, withClient])(
+    '$name waits for a person after a reinstall that has lost the state of three replicas',
+    async (entrance) => {
+      await using cluster = await EnteredCluster.start(entrance, 3);
+      await cluster.write('paid');
+      await cluster.group.recordsUntil(({ holdsState, voters }) => holdsState === true && voters.length === 3);
+      await cluster.stop(0, 1, 2);
+      await cluster.wipe(0, 1, 2);
+      await cluster.group.reinstall(3);
+      await cluster.start(0, 1, 2);
+      await cluster.reported(/the majority is lost.* recover/);
+      expect(await cluster.group.record()).toMatchObject({ generation: 1, holdsState: true });
+    },
+  );
+
+  // A membership ConfigMap shows that a generation was lost.
   it.each([
-    { ...operator, reports: ['kept in memory', 'kept in memory', 'the majority is lost'] },
     { ...withClient, reports: ['the majority is lost'] },
     { ...withExpect, reports: [] },
     { ...library, reports: [] },
@@ -127,12 +162,12 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
     await cluster.stop(0);
     await cluster.start(0);
     expect(await cluster.read()).toBeUndefined();
-    const matches = cluster.reports.join().matchAll(/kept in memory|the majority is lost/g);
+    const matches = cluster.reports.join().matchAll(/the majority is lost/g);
     expect([...matches].flat()).toEqual(entrance.reports);
   });
 
-  // With raft-core, the author changes the members.
-  it.each([operator, withClient, withExpect])(
+  // With raft-core, the author changes the members. An operator in memory has no state to keep.
+  it.each([withClient, withExpect])(
     '$name promotes a learner before the only voter in memory stops',
     async (entrance) => {
       await using cluster = await EnteredCluster.start(entrance, 2, 'memory');
