@@ -162,6 +162,53 @@ describe('the values of a chart', () => {
     expect(workload.spec).toMatchObject({ replicas: 0, template: { metadata: { annotations: { scrape: 'true' } } } });
   });
 
+  describe('with a variable that refers to another', () => {
+    const env = { HOST: 'old', URL: 'https://$(HOST)/', ZONE: 'eu' };
+    const own = ({ name }: { name: string }): boolean => name in env;
+
+    it.each([
+      ['env.HOST=new', ['HOST', 'URL', 'ZONE']],
+      ['env.URL=$(ZONE).$(HOST)', ['HOST', 'ZONE', 'URL']],
+    ])('--set %s keeps each variable after those that it refers to', async (value, names) => {
+      const { container } = await render(await chartOf(single, { env }), ['--set', value]);
+      const [name, text] = value.slice('env.'.length).split('=');
+      expect(container.env.filter(own)).toMatchObject(names.map((one) => ({ name: one })));
+      expect(container.env).toContainEqual({ name, value: text });
+    });
+
+    it('fails if the new value has a reference too', async () => {
+      const { stderr } = await render(await chartOf(single, { env }), ['--set', 'env.HOST=$(ZONE)']);
+      expect(stderr).toContain('env URL refers to HOST, whose value refers to another variable');
+    });
+  });
+
+  it("keeps users' text in a CRD, in the settings and in the values", async () => {
+    const texts = [
+      '<no value>',
+      'a <no value>\n{{ b }}\n',
+      'first\nk: k8sop-value-0\nlast',
+      'k8sop-release-namespace',
+      'k8sop-webhook-port',
+      'a\u007fb\u0085c\u009f\u2028\ufeff\uffff',
+      'ends\n\n',
+    ];
+    const properties = Object.fromEntries(texts.map((text) => [text, { type: 'string', default: text }]));
+    const spec = { type: 'object', properties } as const;
+    const Note = customResource({ group: 'example.com', version: 'v1', kind: 'Note', spec });
+    const variables = (prefix: string) => texts.map((value, index) => ({ name: `${prefix}${index}`, value }));
+    const chart = await mkdtemp(join(folder, 'chart-'));
+    const notes = Operator.for(Note).reconcile(async () => {});
+    await writeChart(chart, await notes.manifests({ ...base, namespace: releaseNamespace, env: variables('A') }));
+    const values = JSON.stringify({ env: variables('B') }).replaceAll(
+      /[^ -~]/g,
+      (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    );
+    const { objects, container, stderr } = await render(chart, ['-f', '-'], values);
+    expect(stderr).toBe('');
+    expect(objects.find(({ kind }) => kind === 'CustomResourceDefinition').spec).toEqual(Note.crd().toJSON().spec);
+    expect(container.env).toEqual(expect.arrayContaining([...variables('A'), ...variables('B')]));
+  });
+
   it('keeps label values of --set as strings, and the numbers of scheduling rules as numbers', async () => {
     const term = 'affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0]';
     const values = [
@@ -226,7 +273,7 @@ describe('the values of a chart', () => {
   it.each([
     ['replicaCount=3', 'replicaCount'],
     ['image.name=shop', 'name'],
-    ['replicas=2', 'replicas 2 need leader election, or all of them reconcile'],
+    ['replicas=2', 'replicas 2 need .withLeaderElection(…)'],
     ['env.K8SOP_PROBE_PORT=1', 'env K8SOP_PROBE_PORT cannot be set'],
   ])('rejects --set %s', async (value, message) => {
     const { objects, stderr } = await render(await chartOf(single), ['--set', value]);
@@ -258,7 +305,7 @@ describe('the values of a chart', () => {
     };
     const advice = 'kubectl delete deployment sites --namespace ops --cascade=foreground';
     expect(await upgrade(single)).toBe('');
-    expect(await upgrade(leased)).toContain(advice);
+    expect(await upgrade(leased)).toBe(''); // the default Lease has the same name
     expect(await upgrade(replicated, { name: 'renamed' })).toContain(advice);
     expect(await kubectl.run(advice.split(' ').slice(1))).toMatchObject({ code: 0 });
     expect(await upgrade(leased)).toBe('');

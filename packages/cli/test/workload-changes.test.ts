@@ -62,6 +62,20 @@ it('counts no field that follows from the code as a lost setting', async () => {
   expect(lines.filter((line) => line.startsWith('loses'))).toEqual([]);
 });
 
+it('loses no setting if the replicas copy the Secret that they have mounted', async () => {
+  const options = { ...settings, extraVolumes: [], name: 'mounted' };
+  await applyAll((await release({ ELECTION: 'raft' }, { ...options, certificates: 'secret' })).objects, t.cluster);
+  const lines = await linesFor(options, { ELECTION: 'raft' });
+  expect(lines).toContain('env K8SOP_RAFT_TLS_SECRET added');
+  expect(lines.filter((line) => line.startsWith('loses'))).toEqual([]);
+});
+
+it('loses no setting if a chosen election replaces the default Lease', async () => {
+  const options = { ...settings, name: 'single', replicas: 1 };
+  await applyAll((await release({}, options)).objects, t.cluster);
+  expect(await linesFor(options, { ELECTION: 'lease' })).toEqual(['env K8SOP_LEASE removed']);
+});
+
 it('shows the limit that --force-conflicts resets', async () => {
   const path = '/spec/template/spec/containers/0/resources/limits/memory';
   const [key, options] = [
