@@ -7,19 +7,18 @@ import { Traffic } from './traffic.ts';
 export type Election = 'lease' | 'raft';
 export type Tool = 'kubectl' | 'helm' | 'deploy';
 
-/** Prepares the environment and, for Raft, volumes. The peers' certificates are managed, as in a project of `k8sop new --ha`. */
+/** Prepares the environment and, for Raft, volumes. The peers' certificates are managed, which is the default. */
 export async function prepareDatabase(install: Install, election: Election): Promise<void> {
   Object.assign(install.env, { ELECTION: election, RELEASE: '2', VALIDATE: 'true', ...install.env });
   install.flags = ['--replicas=3'];
   if (election === 'lease') return;
-  install.env['OPERATOR'] = 'managed';
   await install.cluster.addVolumes(install.name, 6);
 }
 
-/** Prepares Raft with its default, a Secret that the user creates. Returns the folder of that certificate. */
+/** Prepares Raft with a Secret that the user creates. Returns the folder of that certificate. */
 export async function prepareWithOwnSecret(install: Install): Promise<string> {
   await prepareDatabase(install, 'raft');
-  install.env['OPERATOR'] = 'database';
+  install.env['CERTIFICATES'] = 'secret';
   return await createPeerCertificate(install);
 }
 

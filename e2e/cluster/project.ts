@@ -8,7 +8,7 @@ import { onAllInOne } from '../../packages/cli/src/commands/all-in-one.ts';
 import { run } from './shell.ts';
 
 /** The release whose installations this version must update, and roll back to. */
-const previousRelease = 'f727f0db';
+const previousRelease = 'd3b5ea30';
 /** 0.10.0, the oldest release from which a Raft cluster updates directly. */
 const oldestRelease = '902f3d15';
 const root = resolve(import.meta.dirname, '../..');

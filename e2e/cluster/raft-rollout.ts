@@ -10,6 +10,7 @@ import type { Traffic } from './traffic.ts';
 export async function installRelease(install: Install, build: Build): Promise<Membership> {
   install.build = build;
   await prepareWithOwnSecret(install);
+  delete install.env['CERTIFICATES']; // each release's default must keep using that Secret
   await install.apply();
   const recorded = await votersRecorded(install, 3);
   await install.settled(3);

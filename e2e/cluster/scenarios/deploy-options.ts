@@ -38,7 +38,7 @@ export const scenarios: readonly Scenario[] = [
       await firstRollout(install);
       const before = await peerSecret(install, 'resourceVersion');
       await using traffic = await Traffic.start(install);
-      await install.apply({ OPERATOR: 'managed' });
+      await install.apply({ CERTIFICATES: 'managed' });
       await install.rolledOut();
       await install.settled(3);
       assert.equal(await peerSecret(install, 'resourceVersion'), before);

@@ -45,7 +45,7 @@ export const scenarios: readonly Scenario[] = [
         /removed \(ValidatingWebhookConfiguration/,
       );
       // The plan cannot predict a reconcile that uses ctx.replicated.
-      assert.match(await deploy(install, { OPERATOR: 'managed', ELECTION: 'raft' }, '--yes'), /^ready +3 of 3 pods/m);
+      assert.match(await deploy(install, { ELECTION: 'raft' }, '--yes'), /^ready +3 of 3 pods/m);
       assert.equal(await install.workload(), `statefulset.apps/${install.name}`);
       await traffic.verify();
     },

@@ -7,8 +7,8 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'oracle-sees-two-writers',
     async run(install) {
-      await install.apply();
-      await install.kubectl('scale', 'deployment', install.name, '--replicas=2'); // without leader election
+      await install.apply({ K8SOP_LEASE: '' }); // without leader election
+      await install.kubectl('scale', 'deployment', install.name, '--replicas=2');
       await install.settled(2);
       await using traffic = await Traffic.start(install, ['v1']);
       await assert.rejects(traffic.verify(), /two writers/);

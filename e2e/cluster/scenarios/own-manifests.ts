@@ -30,9 +30,9 @@ export const scenarios: readonly Scenario[] = [
     name: 'raft-own-manifests',
     async run(install) {
       const { cluster, name } = install;
-      Object.assign(install.env, { OPERATOR: 'managed', ELECTION: 'raft' });
+      install.env['ELECTION'] = 'raft';
       await cluster.addVolumes(name, 3);
-      const printCrd = ['node_modules/.bin/k8sop-manifests', 'src/operators/managed.ts', '--only', 'definitions'];
+      const printCrd = ['node_modules/.bin/k8sop-manifests', 'src/operators/database.ts', '--only', 'definitions'];
       await cluster.apply(await cluster.run(printCrd, { cwd: install.build.project, env: install.env }));
       const input = await manifestsOfPage(install);
       await cluster.run(['kubectl', 'apply', '--server-side', '--namespace', name, '-f', '-'], { input });
