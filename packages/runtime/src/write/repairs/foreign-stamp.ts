@@ -20,7 +20,8 @@ export const foreignStamp: Repair = {
     if (!(await mayLeaveStamp(tried))) return undefined;
     const { attempt } = tried;
     // A manifest that was copied from the stored object has the annotation too.
-    return { ...attempt, desired: withoutFields(attempt.desired, [{ field: stampField }]), isUnstamped: true };
+    const desired = withoutFields(attempt.desired, [{ field: stampField }]);
+    return { attempt: { ...attempt, desired, isUnstamped: true } };
   },
 };
 
