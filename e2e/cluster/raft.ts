@@ -23,6 +23,7 @@ export interface Membership {
   readonly generation: number;
   readonly voters: readonly { readonly id: number; readonly uuid: string }[];
   readonly pendingVoters: unknown;
+  readonly holdsState?: boolean;
 }
 
 /** The content of the membership ConfigMap. */

@@ -49,15 +49,15 @@ export const scenarios: readonly Scenario[] = [
     },
   },
   {
-    // The command that `k8sop manifests` prints.
+    // The old pod has the same Lease, so the Deployment updates in place.
     name: 'first-webhook',
     async run(install) {
       await install.apply();
       await install.rolledOut();
       await using traffic = await Traffic.start(install, ['v1']);
       await traffic.disrupted(async () => {
-        await install.kubectl('delete', 'deployment', install.name, '--cascade=foreground');
         await install.apply({ RELEASE: '1' });
+        await install.rolledOut();
         await install.settled(2);
       });
       await traffic.use(['v1', 'v2']);

@@ -163,14 +163,20 @@ export const scenarios: readonly Scenario[] = [
     async run(install) {
       await installDatabase(install, 'raft', 'helm');
       await using traffic = await Traffic.start(install);
+      await install.until('the leader has noted its state', async () => (await membership(install)).holdsState);
       await traffic.disrupted(async () => {
         await install.helm('uninstall');
         await install.kubectl('delete', 'persistentvolumeclaims', '--all');
         await install.settled(0);
         await install.helm('install', await install.chart());
-        await firstRollout(install);
+        await install.until('the last pod waits for a person', async () =>
+          (await install.log(`${install.name}-2`)).includes('the majority is lost'),
+        );
+        assert.equal((await membership(install)).generation, 1);
+        // The first call of the page only reports, and exits with 1.
+        await install.paste(`set +e\n${procedure('how-to/back-up-and-recover.md', 'recover --accept-data-loss')}`);
+        await install.settled(3);
       });
-      await assertNoAdviceToRecover(install);
       await traffic.verify({ discardedReplicated: true });
     },
   },

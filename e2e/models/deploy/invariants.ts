@@ -21,7 +21,8 @@ export function variable(pod: Stored, name: string): string {
 }
 
 export function electionOf(pod: Stored): string {
-  return variable(pod, 'ELECTION') || (variable(pod, 'K8SOP_WEBHOOK_NAME') ? 'lease' : 'none');
+  const defaultLease = variable(pod, 'K8SOP_LEASE') || variable(pod, 'K8SOP_WEBHOOK_NAME');
+  return variable(pod, 'ELECTION') || (defaultLease ? 'lease' : 'none');
 }
 
 /** The pods of the installation `name`, without those of a copied Deployment, which lack the variable `ID`. */

@@ -26,12 +26,10 @@ const Database = convertedDatabase();
 export const operator = guardedOperator(Database).validate(async ({ cache }) => void (await cache.list(Database)));`,
 );
 
-it('k8sop manifests moves the webhook port, and prints the command to run before the first webhook', async () => {
+it('k8sop manifests moves the webhook port', async () => {
   const { stdout, stderr } = await k8sop('manifests', operator, '--image', 'x:1', '--webhook-port', '10250');
   expect(stdout).toContain('containerPort: 10250');
-  expect(stderr).toContain(
-    'kubectl delete deployment database-operator --namespace database-operator --cascade=foreground',
-  );
+  expect(stderr).toBe('');
 }, 60_000);
 
 it('k8sop manifests warns if versions differ and have no conversion', async () => {

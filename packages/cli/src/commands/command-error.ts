@@ -21,7 +21,7 @@ export type CommandErrorCode =
   | 'UNINSTALL_BLOCKED' // objects have the operator's finalizer or need its conversion: nothing was removed; the message says how to continue
   | 'CONTAINERFILE_MISSING' // no Containerfile belongs to the operator: add one, name one in k8sop.config.ts, or pass --no-build
   | 'SECRET_IN_CONTEXT' // the build would read a file that may hold credentials: list it in the named ignore file
-  | 'PLATFORM_UNKNOWN' // the architecture of the cluster's nodes cannot be read: pass --platform, or set platform in k8sop.config.ts
+  | 'PLATFORM_UNKNOWN' // no node that you may list shows the architecture of the pods: pass --platform, or set platform in k8sop.config.ts
   | 'ENGINE_MISSING' // none of podman, docker and buildah works: install or start one, or pass --no-build
   | 'BUILD_FAILED' // the engine did not build the image: nothing was changed
   | 'PUSH_FAILED'; // the engine did not push the image, or reported no digest: nothing was changed in the cluster

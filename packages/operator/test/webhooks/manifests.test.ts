@@ -123,15 +123,12 @@ it('keep each commonName within 64 bytes for the longest name', async () => {
   expect(names?.map(({ length }) => length)).toEqual([58, 64]);
 });
 
-it('warn of the implied Lease with the command to run first, until the code names the same Lease', async () => {
+it('are the same with the default Lease and with a LeaseElection of that name, and cause no warning', async () => {
   const warnings: string[] = [];
   const options = { name: 'db', namespace: 'ops', onWarning: (message: string) => warnings.push(message) };
   const implied = await operator.manifests(options);
   const named = await operator.withLeaderElection(new LeaseElection('db')).manifests(options);
-  await databaseOperator(DatabaseV2).manifests(options);
-  expect(warnings).toEqual([
-    expect.stringContaining('kubectl delete deployment db --namespace ops --cascade=foreground'),
-  ]);
+  expect(warnings).toEqual([]);
   expect(named.objects).toEqual(implied.objects);
 });
 
