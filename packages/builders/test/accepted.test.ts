@@ -36,12 +36,7 @@ const scaler = new HorizontalPodAutoscaler('h').target({ apiVersion: 'apps/v1', 
 it.each<[string, { toJSON(): unknown }]>([
   ['nameless pull secrets of an account', new ServiceAccount('a').merge({ imagePullSecrets: [{}, { name: '' }] })],
   ['nameless pull secrets of a pod', web.set('spec.template.spec.imagePullSecrets', [{}, { name: '' }])],
-  ['a hardened pod where no standard is enforced', web.volume(Volume.hostPath('logs', '/var/log')).restricted()],
-  ['a hardened pod with hostNetwork', web.hostNetwork().restricted()],
-  [
-    'a probe of another host',
-    new Deployment('w').container(app.livenessProbe(Probe.tcp(80, { host: 'a' }))).restricted(),
-  ],
+  ['an exception to a hardened pod', Deployment.from(web.restricted().unchecked()).hostNetwork()],
   ["a sidecar's port with hostNetwork", web.sidecar(side).hostNetwork()],
   [
     'an account of a namespace that something else fills in',

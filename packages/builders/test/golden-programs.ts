@@ -154,7 +154,7 @@ const readPods = new PolicyRule().coreApi().resources(['pods', 'services']).read
 /** Programs by name of their golden file. */
 export const goldenPrograms: Readonly<Record<string, Manifest<object>>> = {
   'deployment-minimal': new Deployment('web').container(app),
-  'deployment-full': fullDeployment,
+  'deployment-full': Deployment.from(fullDeployment.unchecked()), // some of its volumes are exceptions to `.restricted()`
   'stateful-set-minimal': new StatefulSet('db', 'db').container(app),
   'stateful-set-full': new StatefulSet('db')
     .serviceName('db-headless')
@@ -277,8 +277,8 @@ export const goldenPrograms: Readonly<Record<string, Manifest<object>>> = {
   'cluster-role-minimal': new ClusterRole('reader').rule(readPods),
   'cluster-role-full': new ClusterRole('operator')
     .rule(new PolicyRule().appsApi().apiGroups(['example.com']).resources(['deployments', 'webapps']).readWrite())
-    .rule(new PolicyRule().nonResourceUrls(['/metrics']).verbs(['get']))
-    .aggregate({ 'example.com/aggregate': 'true' }),
+    .rule(new PolicyRule().nonResourceUrls(['/metrics']).verbs(['get'])),
+  'cluster-role-aggregated': new ClusterRole('aggregated').aggregate({ 'example.com/aggregate': 'true' }),
   'role-binding-minimal': new RoleBinding('reader', 'reader').serviceAccount('web', 'default'),
   'role-binding-full': new RoleBinding('reader')
     .role('reader')

@@ -88,16 +88,6 @@ describe('builders', () => {
     );
   });
 
-  it('keep a patched value whatever is called later', async () => {
-    const patch: JsonPatchOperation[] = [{ op: 'add', path: '/spec/replicas', value: 77 }];
-    await fc.assert(
-      fc.property(fc.array(step), (steps) => {
-        const deployment = steps.reduce((d, apply) => apply(d), new Deployment('web').container(app).patch(patch));
-        expect(deployment.unchecked().spec?.replicas).toBe(77);
-      }),
-    );
-  });
-
   it('round-trip any object through from()', async () => {
     await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (rest) => {

@@ -6,6 +6,7 @@ import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import type { Named } from '../manifest.ts';
 import { AdmissionPolicyBinding } from './admission-policy-binding.ts';
+import { replacing } from '../overlay.ts';
 
 /**
  * A ValidatingAdmissionPolicyBinding. It denies requests that violate the policy; `.actions()` changes that.
@@ -34,7 +35,7 @@ export class ValidatingAdmissionPolicyBinding extends AdmissionPolicyBinding<V1V
 
   /** The actions on a violation. Replaces the earlier value. `'Deny'` and `'Warn'` exclude each other. @default ['Deny'] */
   actions(...actions: readonly ('Deny' | 'Warn' | 'Audit')[]): this {
-    return this.withSpec({ validationActions: [...actions] });
+    return this.withSpec({ validationActions: replacing(actions) });
   }
 
   protected override derive(draft: V1ValidatingAdmissionPolicyBinding): void {

@@ -14,14 +14,28 @@ export function exact(expression: Expression, original: object): Expression {
   const literal = new Builder(`${expression.target.split('.', 1)[0] ?? ''}.from`, [canonical(original)]);
   try {
     const made = objectOf(expression);
-    if (isSame(made, original)) return expression;
+    if (isSame(made, original)) return validOf(expression, literal);
     const edits = differences(made, canonical(original));
     const [gone, changed] = [edits.filter(isRemoval), edits.filter((edit) => !isRemoval(edit))];
     if (changed.length > 3) return literal;
     const edited = changed.reduce(applied, gone.length === 0 ? expression : expression.call('merge', without(gone)));
-    return isSame(objectOf(edited), original) ? edited : literal;
+    return isSame(objectOf(edited), original) ? validOf(edited, literal) : literal;
   } catch {
     return literal; // an object that the typed calls reject is kept unchanged; running the code reports the problem
+  }
+}
+
+/** A typed call rejects some objects that Kubernetes accepts, such as a topology constraint without a selector. */
+function validOf(typed: Expression, literal: Expression): Expression {
+  return !isValid(typed) && isValid(literal) ? literal : typed;
+}
+
+function isValid(expression: Expression): boolean {
+  try {
+    (expression.run() as { toJSON(): object }).toJSON();
+    return true;
+  } catch {
+    return false;
   }
 }
 

@@ -1,4 +1,4 @@
-/** Warnings about an imported file: likely mistakes, which the code keeps, and owner references, which it omits. */
+/** Warnings about an imported file: likely mistakes, which the code keeps, and the parts that it omits. */
 import { readingProblems } from '../check/definition.ts';
 import { builtInKinds } from '../gen/kind-tokens.ts';
 import type { Kind, KubeObject } from '../kinds/kind.ts';
@@ -7,6 +7,7 @@ import { closest } from '../schema/closest.ts';
 import { typeOfKind } from '../schema/definitions.ts';
 import { unknownFields } from '../schema/index.ts';
 import { groupOf } from '../syntax/api-group.ts';
+import { deadParts } from './without-dead-parts.ts';
 
 const omittedOwners = {
   path: 'metadata.ownerReferences',
@@ -14,14 +15,14 @@ const omittedOwners = {
     'omitted, because the garbage collector of another cluster would delete the object. To keep them, remove metadata.uid from the input',
 };
 
-/** A warning for each kind and field that the API does not have, each value that it could not read, and omitted owners. */
+/** A warning for each kind and field that the API does not have, each value that it could not read, and each omitted part. */
 export function importWarnings(object: KubeObject): readonly string[] {
   const { apiVersion, kind, metadata } = object;
   const name = `${kind} "${metadata.name ?? metadata.generateName}"`;
   const near = nearKind(apiVersion, kind);
   const unread = readingProblems(object, typeOfKind(apiVersion, kind), { nulls: true, complete: false });
   const omitted = metadata.uid !== undefined && metadata.ownerReferences?.length ? [omittedOwners] : [];
-  const fields = [...unknownFields(object), ...unread, ...omitted].map(
+  const fields = [...unknownFields(object), ...unread, ...omitted, ...deadParts(object)].map(
     ({ path, message }) => `${name} ${path}: ${message}`,
   );
   if (near === undefined) return fields;

@@ -7,7 +7,7 @@ describe('Secret.data()', () => {
   });
 
   it('renders no map for undefined values', () => {
-    expect(new Secret('a').data({ key: undefined }).toJSON()).not.toHaveProperty('data');
+    expect(new Secret('a').data({ key: undefined } as never).toJSON()).not.toHaveProperty('data');
   });
 
   it('keeps the earlier keys for an empty record', () => {

@@ -162,7 +162,11 @@ describe('customResource', () => {
     const Versioned = customResource({
       ...minimal,
       versions: {
-        v1beta1: { spec: Type.Object({ size: Type.Integer() }), status: Type.Object({ ok: Type.Boolean() }) },
+        v1beta1: {
+          spec: Type.Object({ size: Type.Integer() }),
+          status: Type.Object({ ok: Type.Boolean() }),
+          served: false,
+        },
       },
     });
     const beta = Versioned.version('v1beta1');

@@ -4,6 +4,7 @@
  * Paths stop at lists and at keys that contain dots; `edit`, `merge` and `patch` reach those.
  */
 
+import { overlay } from '../overlay.ts';
 import { ownField, setField } from '../own-field.ts';
 
 type Keys<T> = T extends readonly unknown[] ? never : T extends object ? Extract<keyof T, string> : never;
@@ -44,7 +45,7 @@ export function withAt<T extends object>(source: T, path: readonly string[], val
   if (key === undefined) return value as T;
   const child = (source as Bag)[key];
   const inner = typeof child === 'object' && child !== null ? child : {};
-  return { ...source, [key]: rest.length === 0 ? value : withAt(inner, rest, value) };
+  return overlay(source as Bag, { [key]: withAt(inner, rest, value) }) as T;
 }
 
 /** Writes `value` at `path` in place, creating objects on the way. */

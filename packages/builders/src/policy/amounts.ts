@@ -1,4 +1,5 @@
 import { quantityText } from '../values/quantity.ts';
+import { overlay } from '../overlay.ts';
 
 /** Quantities by resource, such as `{ cpu: '500m', memory: spec.memory }`. An entry that is `undefined` is left out. */
 export type Amounts = Readonly<Record<string, string | number | undefined>>;
@@ -11,5 +12,5 @@ export function withAmounts(
   const added = Object.entries(more).flatMap(([name, amount]) =>
     amount === undefined ? [] : [[name, quantityText(amount)] as const],
   );
-  return added.length === 0 ? present : { ...present, ...Object.fromEntries(added) };
+  return added.length === 0 ? present : overlay(present ?? {}, Object.fromEntries(added));
 }

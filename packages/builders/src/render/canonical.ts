@@ -5,7 +5,7 @@
  * null and empty values stay: whether they mean something is the caller's business.
  */
 import { hasMethod } from '../has-method.ts';
-import { warnOfSpread } from '../limits/spread-builder.ts';
+import { assertNotSpread } from '../limits/spread-builder.ts';
 import { setField } from '../own-field.ts';
 
 const maxInsertionSort = 16;
@@ -17,7 +17,7 @@ export function canonical<T>(value: T): T {
   const keys = Object.keys(value);
   // A builder has no enumerable field. As `{}`, a selector would match everything.
   if (keys.length === 0 && hasMethod<{ toJSON(): T }>(value, 'toJSON')) return canonical(value.toJSON());
-  warnOfSpread(value);
+  assertNotSpread(value);
   const source = value as Record<string, unknown>;
   const copy: Record<string, unknown> = {};
   for (const key of sorted(keys)) {

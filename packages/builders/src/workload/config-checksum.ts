@@ -1,45 +1,32 @@
-/** The guarantee of `.restartOnChange()`: new content gives the pods a new annotation. */
+/** The pod annotation of `.restartOnChange()`. Its value must stay the same between releases, or an upgrade restarts every pod. */
 import { objectAt, readAt } from '../edit/field-path.ts';
-import type { Outcome, Violation } from '../limits/guarantee.ts';
+import type { Safeguard } from '../fluent.ts';
+import { canonical } from '../render/canonical.ts';
+import { base64 } from '../values/base64.ts';
+import { contentHash } from '../values/content-hash.ts';
+
+type Content = Readonly<Partial<Record<'data' | 'binaryData' | 'stringData', Readonly<Record<string, string>>>>>;
 
 export const checksumAnnotation = 'checksum/config';
 
 const annotationsPath = ['spec', 'template', 'metadata', 'annotations'];
-const marker = 'k8sop-probe';
 
-/** The checksum reaches the pods, unless a later edit names that annotation. */
-export function keepsChecksum<T extends object>({ finished, typed, probe }: Outcome<T>): Violation | undefined {
-  if (checksumOf(finished) === checksumOf(typed)) return undefined;
-  const probed = probe((draft) => {
-    Object.assign(objectAt(draft, annotationsPath), { [checksumAnnotation]: marker, [marker]: marker });
-  });
-  if (probed === undefined) return undefined;
-  const isEarlierEdit = checksumOf(probed) === marker;
-  const isMapReplaced = checksumOf(probed) === undefined && annotationOf(probed, marker) === undefined;
-  if (!isEarlierEdit && !isMapReplaced) return undefined;
-  return {
-    name: 'K8SOP_LOST_LIMIT/checksum-overwritten',
-    problem: `an edit overwrites the pod annotation ${checksumAnnotation} of .restartOnChange(), so new content restarts nothing`,
-    remedy:
-      'Replace the edit with .podAnnotations() before .restartOnChange(), which restarts the pods once; to restart nothing, omit .restartOnChange()',
-  };
+/** The hash of `configs`, added to the hash `before`. */
+export function configChecksum(before: string, configs: readonly Content[]): string {
+  const contents = configs.map((config) => ({ data: storedData(config), binaryData: config.binaryData }));
+  return contentHash(before + JSON.stringify(contents));
 }
 
-/** A hash of `stringData` would restart pods without end in programs that draw a password or a salt in each reconcile. */
-export function unhashedStringData<T extends object>({ finished, typed }: Outcome<T>): Violation | undefined {
-  if (checksumOf(finished) !== checksumOf(typed)) return undefined;
-  return {
-    name: 'K8SOP_LOST_LIMIT/unhashed-string-data',
-    problem: ".restartOnChange() ignores a Secret's field stringData, so a new value there restarts nothing",
-    remedy:
-      'Move the values to .data(); if they are random or salted, leave that Secret out of the call. Either change restarts the pods once',
-  };
-}
+/** An edit may replace all annotations of the pods. */
+export const keepsChecksum: Safeguard<object> = {
+  apply: (draft, typed) => {
+    const annotations = objectAt<Record<string, unknown>>(draft, annotationsPath);
+    annotations[checksumAnnotation] ??= readAt(typed, [...annotationsPath, checksumAnnotation]);
+  },
+};
 
-function checksumOf(workload: object): unknown {
-  return annotationOf(workload, checksumAnnotation);
-}
-
-function annotationOf(workload: object, key: string): unknown {
-  return readAt(workload, [...annotationsPath, key]);
+/** `data` as the API server stores it. */
+function storedData({ data, stringData }: Content): Content['data'] {
+  const encoded = Object.entries(stringData ?? {}).map(([key, value]) => [key, base64(value ?? '')] as const);
+  return encoded.length === 0 ? data : canonical({ ...data, ...Object.fromEntries(encoded) });
 }

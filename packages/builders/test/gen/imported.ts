@@ -468,7 +468,9 @@ export const operatorClusterRole = new ClusterRole('operator')
       .resources(['deployments', 'webapps'])
       .verbs(['get', 'list', 'watch', 'create', 'update', 'patch', 'delete']),
   )
-  .rule(new PolicyRule().nonResourceUrls(['/metrics']).verbs(['get']))
+  .rule(new PolicyRule().nonResourceUrls(['/metrics']).verbs(['get']));
+
+export const aggregatedClusterRole = new ClusterRole('aggregated')
   .set('aggregationRule', {
     clusterRoleSelectors: [{ matchLabels: { 'example.com/aggregate': 'true' } }],
   });

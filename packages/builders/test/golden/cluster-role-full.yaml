@@ -2,10 +2,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: operator
-aggregationRule:
-  clusterRoleSelectors:
-    - matchLabels:
-        example.com/aggregate: "true"
 rules:
   - apiGroups:
       - apps

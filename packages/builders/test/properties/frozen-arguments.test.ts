@@ -117,14 +117,15 @@ it('leaves the annotations of an edit unchanged while it checks .restartOnChange
   expect(annotations).toEqual({ scrape: 'true' });
 });
 
-it('passes the objects of one .edit() to the next without a copy', () => {
+it('gives the next .edit() a copy of the objects that a callback has assigned', () => {
   const proxy = { name: 'proxy', image: 'proxy:1' };
   const found: unknown[] = [];
   web
     .edit((draft) => void templateOf(draft).spec?.containers.push(proxy))
     .edit((draft) => void found.push(templateOf(draft).spec?.containers[1]))
     .toJSON();
-  expect(found[0]).toBe(proxy);
+  expect(found[0]).toEqual(proxy);
+  expect(found[0]).not.toBe(proxy);
 });
 
 it('keeps a builder, and one object in two places, across .set()', () => {

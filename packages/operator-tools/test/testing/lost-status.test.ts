@@ -1,7 +1,7 @@
 import { customResource } from '@k8sop/builders/crd';
 import { checkConversions } from '@k8sop/operator-tools/testing';
 import { Type } from 'typebox';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 
 const spec = Type.Object({});
 const common = { id: Type.Optional(Type.String()), tags: Type.Optional(Type.Record(Type.String(), Type.String())) };
@@ -26,14 +26,19 @@ const kindWith = (copy: (status: object) => object) =>
       },
     },
   });
-const lost = (fields: string) => [[expect.stringContaining(`lose ${fields},`), { code: 'K8SOP_LOST_STATUS' }]];
 
 it.each([
-  ['warns of the fields that a returned status omits', () => ({}), [], lost('status.id, status.tags')],
-  ['omits a status field in `dropped` from the warning', () => ({}), ['status.id'], lost('status.tags')],
-  ['does not warn of a converted status', (status: object) => status, [], []],
-])('checkConversions %s', (_, copy, dropped, warnings) => {
-  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  checkConversions(kindWith(copy), { dropped });
-  expect(warn.mock.calls).toEqual(warnings);
+  [[], 'status.id, status.tags'],
+  [['status.id'], 'status.tags'],
+])('checkConversions rejects the status fields that are lost and not in dropped: %j', (dropped, fields) => {
+  expect(() =>
+    checkConversions(
+      kindWith(() => ({})),
+      { dropped },
+    ),
+  ).toThrow(`lose ${fields},`);
+});
+
+it('checkConversions accepts a converted status', () => {
+  expect(() => checkConversions(kindWith((status) => status))).not.toThrow();
 });

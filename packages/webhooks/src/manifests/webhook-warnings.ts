@@ -4,10 +4,10 @@ import type { WebhookSpec } from '../admission/webhook-needs.ts';
 
 const missesDebugging =
   '.validate(Pod) does not see the containers that `kubectl debug` adds; ' +
-  "use .validate(Pod, { on: ['CREATE', 'UPDATE'], subresources: ['ephemeralcontainers'] }, fn), or confirm the gap with subresources: []";
+  "use .validate(Pod, { on: ['CREATE', 'UPDATE'] }, fn) with the default subresources, or confirm the gap with subresources: []";
 const blocksUpdates =
-  '.mutate(Pod) on UPDATE, like .defaults() of Pods, makes the updates of existing pods fail if it changes their immutable spec; ' +
-  "use .mutate(Pod, { on: ['CREATE'] }, fn), or change only labels and annotations in an update";
+  '.mutate(Pod) on UPDATE makes the updates of existing pods fail if it changes their immutable spec; ' +
+  "give the rule on: ['CREATE'], or change only labels and annotations in an update";
 
 export function webhookWarnings(specs: readonly WebhookSpec[]): readonly string[] {
   const rules = specs.flatMap(ruleWebhooks).filter(({ kind }) => kind.apiVersion === 'v1' && kind.kind === 'Pod');

@@ -1,23 +1,27 @@
 /** A field that excludes other fields must exist, and must have no default. */
 import { freeForm } from '../cel/cel.ts';
-import type { Conversion } from '../convert/conversion.ts';
+import type { ReportCrd } from '../crd-problem.ts';
 import type { StructuralSchema, ValidationRule, ValueValidation } from '../schema/structural-schema.ts';
 import { pruneValue } from '../schema/structural-value.ts';
 import { childrenOf, listOf } from './schema-parts.ts';
 
-export function warnOfExclusions(schema: StructuralSchema, path: string, warn: Conversion['warn']): void {
+export function checkExclusions(schema: StructuralSchema, path: string, reject: ReportCrd): void {
   const rules = listOf(schema['x-kubernetes-validations']) as readonly ValidationRule[];
   const restrictions = [schema, ...rules.flatMap((rule) => freeForm(rule) ?? [])];
   for (const name of new Set(restrictions.flatMap((restriction) => exclusiveNames(restriction, false)))) {
     if (schema.properties?.[name]?.default !== undefined) {
       const problem = 'this default is always set, so the API server rejects each choice that excludes the field';
-      warn(`${path}.${name}`, `${problem}. Make the field optional, and apply the default in code`);
+      reject('CRD_DEFAULT', `${path}.${name}`, `${problem}. Make the field optional, and apply the default in code`);
     } else if (isPruned(name, schema)) {
-      warn(path, `a rule names "${name}", which the schema does not have. Correct the name, or add the field`);
+      reject(
+        'CRD_CEL',
+        path,
+        `a rule names "${name}", which the schema does not have. Correct the name, or add the field`,
+      );
     }
   }
   for (const child of childrenOf({ ...schema }))
-    warnOfExclusions(child.schema as StructuralSchema, path + child.step, warn);
+    checkExclusions(child.schema as StructuralSchema, path + child.step, reject);
 }
 
 /** The fields that a `not` requires, and those that are a whole branch of a `oneOf`. */

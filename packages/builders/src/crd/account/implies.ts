@@ -25,7 +25,6 @@ const silent: Conversion = {
   schema: unknownSchema,
   reference: unknownSchema,
   reject: unknownSchema,
-  warn: () => undefined,
   validation: (schema, base, path) => convertValidation(schema, base, path, silent),
 };
 

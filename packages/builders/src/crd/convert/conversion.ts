@@ -15,8 +15,6 @@ export interface Conversion {
   readonly validation: (schema: unknown, base: StructuralSchema, path: string) => ValueValidation;
   /** Records a problem and stands in for the schema that could not be converted. */
   readonly reject: (code: CrdProblemCode, path: string, message: string) => StructuralSchema;
-  /** Reports a constraint that the CRD cannot keep, where an error would stop a working program. */
-  readonly warn: (path: string, message: string) => void;
   /** Converts the target of a reference, rejecting cycles. */
   readonly reference: (schema: JsonSchema, path: string) => StructuralSchema;
 }

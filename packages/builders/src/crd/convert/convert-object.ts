@@ -9,12 +9,18 @@ import type { StructuralSchema, ValidationRule } from '../schema/structural-sche
 /** Key patterns that the versions of TypeBox use for "any string". */
 const anyKey = new Set(['^.*$', String.raw`^[\s\S]*$`, '.*', '']);
 
+/** `Type.Record` reads the "any string" of another version of TypeBox as a literal, and makes one property of the pattern. */
+const wildcard = /\.\*|\[\\s\\S\]\*/;
+const patternAsName =
+  'this name is a key pattern, as when a schema mixes two versions of TypeBox; use one Type for Type.Record and its key, or the key Type.String({ pattern })';
+
 /** Converts `Type.Object` and `Type.Record`. */
 export function convertObject(schema: JsonSchema, path: string, conversion: Conversion): StructuralSchema {
   const result: StructuralSchema = { type: 'object' };
   const properties = isJsonSchema(schema['properties']) ? schema['properties'] : {};
   const converted: Record<string, StructuralSchema> = {};
   for (const [name, property] of Object.entries(properties)) {
+    if (wildcard.test(name)) conversion.reject('CRD_PROPERTIES', `${path}.${name}`, patternAsName);
     setField(converted, name, conversion.schema(property, `${path}.${name}`));
   }
   if (Object.keys(converted).length > 0) result.properties = converted;

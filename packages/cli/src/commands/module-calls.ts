@@ -1,5 +1,16 @@
-/** Asks the project's TypeScript which kinds a module passes to `ctx`. It runs no code, and omits a call whose types name no single kind. */
-import { hasProperty, inspectProject, placeOf, resolved, type TypeScriptProject } from '@k8sop/builders/typescript';
+/**
+ * Asks the project's TypeScript which kinds a module passes to `ctx`, and which calls it discards. It runs no code, and omits a call of
+ * `ctx` whose types name no single kind.
+ */
+import {
+  discardedCalls,
+  hasProperty,
+  inspectProject,
+  placeOf,
+  resolved,
+  type SourceProblem,
+  type TypeScriptProject,
+} from '@k8sop/builders/typescript';
 import type { ContextCall } from '@k8sop/operator/plan';
 import type { CallExpression, Node, ObjectLiteralExpression, SourceFile, Type, TypeReference } from 'typescript-5.9';
 
@@ -12,16 +23,22 @@ const optionsAt: Readonly<Record<ContextCall['method'], number>> = {
   prune: Infinity,
 };
 
+export interface ModuleCalls {
+  readonly ofContext: readonly ContextCall[];
+  readonly discarded: readonly SourceProblem[];
+}
+
 /** Reads `module` and the project's files that it imports. Both paths are absolute. @throws Error if the project cannot be read */
-export function contextCalls(config: string, module: string): readonly ContextCall[] {
-  const inspect = (project: TypeScriptProject): readonly ContextCall[] => {
+export function moduleCalls(config: string, module: string): ModuleCalls {
+  const inspect = (project: TypeScriptProject): ModuleCalls => {
     const calls: ContextCall[] = [];
     const visit = (node: Node): void => {
       if (project.ts.isCallExpression(node)) calls.push(...callsOf(project, node));
       node.forEachChild(visit);
     };
-    for (const file of importedFiles(project, module)) visit(file);
-    return calls;
+    const files = [...importedFiles(project, module)];
+    for (const file of files) visit(file);
+    return { ofContext: calls, discarded: files.flatMap((file) => discardedCalls(project, file)) };
   };
   return inspectProject(config, inspect, module);
 }

@@ -1,0 +1,233 @@
+/** Invariant `kept-or-rejected`: typed calls and edits in any order. */
+import {
+  Container,
+  Deployment,
+  NetworkPolicy,
+  NetworkPolicyIngress,
+  Pod,
+  PodDisruptionBudget,
+  Resources,
+  Service,
+  Volume,
+} from '@k8sop/builders';
+import * as fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { readAt } from '../src/edit/field-path.ts';
+import { edited, type Way, ways } from './edited.ts';
+import { codesOf } from './problem-codes.ts';
+
+const app = new Container('app', 'app:1');
+const web = new Deployment('web').container(app);
+const pod = 'spec.template.spec';
+
+type Web = typeof web;
+
+/** A value at a path, or the name of an item of the list there. */
+interface Effect {
+  readonly path: string;
+  readonly value: unknown;
+  readonly isItem?: boolean;
+}
+
+interface Step {
+  readonly name: string;
+  readonly apply: (builder: Web) => Web;
+  readonly effect: Effect;
+  /** The path at and below which the step overrides earlier effects. */
+  readonly replaces: string | undefined;
+}
+
+function call(effect: Effect, apply: Step['apply']): Step {
+  const name = `call for ${JSON.stringify(effect)}`;
+  return { name, apply, effect, replaces: effect.isItem ? undefined : effect.path };
+}
+
+function edit(way: Way, path: string, value: unknown, effect: Effect = { path, value }): Step {
+  const merged = effect.isItem ? undefined : effect.path;
+  const apply = (builder: Web): Web => edited(builder, way, path, value);
+  return { name: `${way} ${path} ${JSON.stringify(value)}`, apply, effect, replaces: way === 'merge' ? merged : path };
+}
+
+const maps = [
+  ['metadata.labels', 'labels'],
+  ['metadata.annotations', 'annotations'],
+  ['spec.template.metadata.annotations', 'podAnnotations'],
+] as const;
+const entries = ['a', 'b'].flatMap((key) => ['x', 'y'].map((value) => [key, value] as const));
+const setup = (name: string) => ({ name, image: 'tools:1' });
+
+const singleValues = [
+  ...[1, 2].map((value) => call({ path: 'spec.replicas', value }, (one) => one.replicas(value))),
+  ...[true, false].map((value) =>
+    call({ path: `${pod}.automountServiceAccountToken`, value }, (one) => one.automountToken(value)),
+  ),
+  ...entries.map(([key, value]) =>
+    call({ path: `${pod}.nodeSelector.${key}`, value }, (one) => one.nodeSelector(key, value)),
+  ),
+  ...maps.flatMap(([map, method]) =>
+    entries.map(([key, value]) => call({ path: `${map}.${key}`, value }, (one) => one[method]({ [key]: value }))),
+  ),
+  ...ways.flatMap((way) => [
+    ...[1, 3].map((value) => edit(way, 'spec.replicas', value)),
+    edit(way, `${pod}.automountServiceAccountToken`, true),
+    ...[`${pod}.nodeSelector`, ...maps.map(([map]) => map)].flatMap((map) => [
+      edit(way, `${map}.a`, 'y'),
+      edit(way, map, { b: 'z' }, { path: `${map}.b`, value: 'z' }),
+    ]),
+  ]),
+];
+
+const otherValues = [
+  call({ path: 'spec.strategy.type', value: 'Recreate' }, (one) => one.strategy('Recreate')),
+  ...['c', 'd'].flatMap((value) => [
+    call({ path: `${pod}.initContainers`, value, isItem: true }, (one) =>
+      one.initContainer(Container.from(setup(value))),
+    ),
+    call({ path: `${pod}.volumes`, value, isItem: true }, (one) => one.volume(Volume.emptyDir(value))),
+  ]),
+  ...ways.flatMap((way) => [
+    edit(way, 'spec.strategy', { type: 'RollingUpdate' }, { path: 'spec.strategy.type', value: 'RollingUpdate' }),
+    edit(way, `${pod}.initContainers`, [setup('e')], { path: `${pod}.initContainers`, value: 'e', isItem: true }),
+    edit(way, `${pod}.volumes`, [{ name: 'e', emptyDir: {} }], { path: `${pod}.volumes`, value: 'e', isItem: true }),
+  ]),
+];
+
+/** It has the parents that a JSON patch needs. */
+const start = maps.reduce((one, [, method]) => one[method]({ start: 'x' }), web.nodeSelector('start', 'x'));
+
+function chainsOf(...groups: readonly Step[][]): fc.Arbitrary<Step[]> {
+  return fc.array(fc.oneof(...groups.map((steps) => fc.constantFrom(...steps))), { maxLength: 10, size: 'max' });
+}
+
+/** The effects that no later step overrides, and that the object lacks. */
+function lostEffects(steps: readonly Step[], object: object): readonly string[] {
+  const isOverridden = ({ effect }: Step, index: number): boolean =>
+    steps
+      .slice(index + 1)
+      .some(({ replaces }) => replaces !== undefined && `${effect.path}.`.startsWith(`${replaces}.`));
+  const shows = ({ path, value, isItem }: Effect): boolean => {
+    const found = readAt(object, path.split('.'));
+    return isItem ? ((found ?? []) as { name: string }[]).some(({ name }) => name === value) : found === value;
+  };
+  return steps.filter((step, index) => !isOverridden(step, index) && !shows(step.effect)).map(({ name }) => name);
+}
+
+const built = (steps: readonly Step[]): Web => steps.reduce((builder, { apply }) => apply(builder), start);
+
+describe('for any chain of typed calls and edits', () => {
+  it('the object shows each effect that no later step overrides, or building it throws', async () => {
+    const outcomes = { built: 0, rejected: 0 };
+    const property = fc.property(chainsOf(singleValues, otherValues), (steps) => {
+      const builder = built(steps);
+      const isRejected = codesOf({ toJSON: () => builder.unchecked() }).includes('CONFLICT');
+      outcomes[isRejected ? 'rejected' : 'built'] += 1;
+      expect(isRejected ? [] : lostEffects(steps, builder.unchecked())).toEqual([]);
+    });
+    await fc.assert(property, { numRuns: 1000 });
+    expect(outcomes.built).toBeGreaterThan(500);
+    expect(outcomes.rejected).toBeGreaterThan(50);
+  });
+
+  it('single values, labels and annotations never conflict', async () => {
+    const property = fc.property(chainsOf(singleValues), (steps) => {
+      expect(lostEffects(steps, built(steps).toJSON())).toEqual([]);
+    });
+    await fc.assert(property, { numRuns: 300 });
+  });
+});
+
+describe.each(ways)('a call after .%s()', (way) => {
+  const policy = new NetworkPolicy('a').podSelector({});
+  const open = edited(policy, way, 'spec.ingress', [{}]);
+
+  it.each<[string, { unchecked(): object }, string, unknown]>([
+    ['.request()', edited(new Resources(), way, 'requests', { cpu: '1' }).request('cpu', '2'), 'requests.cpu', '2'],
+    [
+      '.minAvailable()',
+      edited(new PodDisruptionBudget('a').minAvailable(2), way, 'spec.minAvailable', 1).minAvailable(2),
+      'spec.minAvailable',
+      2,
+    ],
+    [
+      '.workloadLabels()',
+      edited(web, way, 'metadata.labels', { a: 'x' }).workloadLabels({ a: 'y' }),
+      'metadata.labels.a',
+      'y',
+    ],
+    ['.args([])', edited(app, way, 'args', ['-v']).args([]), 'args', undefined],
+  ])('wins if it is %s', (_, builder, path, value) => {
+    expect(readAt(builder.unchecked(), path.split('.'))).toBe(value);
+  });
+
+  it.each<[string, () => { unchecked(): object }]>([
+    ['replaces a list by a part of it', () => edited(app, way, 'command', ['sh', '-c', 'run']).command(['sh'])],
+    ['denies all', () => open.denyAllIngress()],
+    [
+      'denies all, and another one then allows a port',
+      () => open.denyAllIngress().allowIngress(new NetworkPolicyIngress().port(80)),
+    ],
+    ['allows all', () => edited(policy, way, 'spec.ingress', [{ ports: [{ port: 80 }] }]).allowAllIngress()],
+    ['needs a policy type', () => edited(policy, way, 'spec.policyTypes', ['Ingress']).denyAllEgress()],
+    [
+      'sets a selector',
+      () => edited(new Service('a').port(80), way, 'spec.selector', { app: 'x' }).selector({ app: 'y' }),
+    ],
+    [
+      'repeats an object',
+      () => edited(web.strategy('Recreate'), way, 'spec.strategy.type', 'RollingUpdate').strategy('Recreate'),
+    ],
+    ['is made on a part', () => new Pod('a').container(edited(app, way, 'args', ['a']).args(['b']))],
+  ])('throws, also in unchecked(), if it %s', (_, build) => {
+    expect(() => build().unchecked()).toThrow('an edit undoes a later call');
+  });
+});
+
+it('gives the pods a label that follows an edit', () => {
+  expect(web.set('spec.paused', true).label('team', 'a').toJSON().spec?.template.metadata?.labels).toMatchObject({
+    team: 'a',
+  });
+});
+
+it('does not let a variant change its base', () => {
+  const base = web.replicas(2).set('spec.replicas', 1);
+  expect([base.replicas(2), base].map((one) => one.toJSON().spec?.replicas)).toEqual([2, 1]);
+});
+
+it("keeps one tenant's variable out of the next pod, although edits share a constant", () => {
+  const proxy = { name: 'proxy', image: 'proxy:1', env: [] };
+  const podOf = (tenant: string) =>
+    new Pod(tenant)
+      .container(app)
+      .edit(({ spec }) => void spec?.containers.push(proxy))
+      .edit(({ spec }) => void spec?.containers[1]?.env?.push({ name: 'TENANT', value: tenant }))
+      .toJSON();
+  expect(['a', 'b'].map((tenant) => podOf(tenant).spec?.containers[1]?.env?.length)).toEqual([1, 1]);
+});
+
+describe('.merge() of a keyed list', () => {
+  const abc = ['a', 'b', 'c'].reduce((container, name) => container.env(name, '1'), app);
+  const orderOf = (env: { name: string; value?: string }[]) =>
+    abc
+      .merge({ env })
+      .toJSON()
+      .env?.map(({ name }) => name)
+      .join('');
+
+  it.each([
+    ['x', 'abcx'],
+    ['xy', 'abcxy'],
+    ['ax', 'abcx'],
+    ['xc', 'xabc'],
+    ['bxc', 'abxc'],
+    ['xay', 'xabcy'],
+    ['ca', 'bca'],
+  ])('gives the items %s of the patch the order %s', (names, order) => {
+    expect(orderOf(names.split('').map((name) => ({ name })))).toBe(order);
+  });
+
+  it('rejects a new variable that would precede one to which it refers', () => {
+    const url = { name: 'x', value: '$(a)' };
+    expect(() => orderOf([url, { name: 'c' }])).toThrow("list { name: 'a' } before it in the patch");
+    expect(orderOf([{ name: 'a' }, url, { name: 'c' }])).toBe('axbc');
+  });
+});
