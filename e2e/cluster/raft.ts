@@ -23,14 +23,22 @@ export interface Membership {
   readonly generation: number;
   readonly voters: readonly { readonly id: number; readonly uuid: string }[];
   readonly pendingVoters: unknown;
-  readonly holdsState?: boolean;
 }
 
-/** The content of the membership ConfigMap. */
-export async function membership({ cluster, name }: Install): Promise<Membership> {
+async function storedRecord({ cluster, name }: Install): Promise<Membership & { readonly holdsState?: boolean }> {
   const path = `/api/v1/namespaces/${name}/configmaps/raft-${name}`;
   const { data } = await cluster.json<{ data: { 'record.json': string } }>('GET', path);
   return JSON.parse(data['record.json']) as Membership;
+}
+
+/** The content of the membership ConfigMap, without the note of a state, which a leader adds at any time. */
+export async function membership(install: Install): Promise<Membership> {
+  const { holdsState: _, ...rest } = await storedRecord(install);
+  return rest;
+}
+
+export async function stateRecorded(install: Install): Promise<void> {
+  await install.until('the leader has noted its state', async () => (await storedRecord(install)).holdsState);
 }
 
 /** Waits until the ConfigMap names that many voters. */

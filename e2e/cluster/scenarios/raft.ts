@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { procedure } from '../../harness/procedure.ts';
 import { firstRollout, installDatabase, prepareDatabase } from '../database.ts';
 import { type Install, isReady } from '../install.ts';
-import { deployRaft, loseVolumes, membership, votersRecorded } from '../raft.ts';
+import { deployRaft, loseVolumes, membership, stateRecorded, votersRecorded } from '../raft.ts';
 import { installRelease, rollOut } from '../raft-rollout.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
@@ -163,7 +163,7 @@ export const scenarios: readonly Scenario[] = [
     async run(install) {
       await installDatabase(install, 'raft', 'helm');
       await using traffic = await Traffic.start(install);
-      await install.until('the leader has noted its state', async () => (await membership(install)).holdsState);
+      await stateRecorded(install);
       await traffic.disrupted(async () => {
         await install.helm('uninstall');
         await install.kubectl('delete', 'persistentvolumeclaims', '--all');
