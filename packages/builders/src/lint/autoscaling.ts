@@ -20,7 +20,7 @@ export function lintAutoscaling(object: KubeObject, inventory: Inventory, report
     return;
   }
   const target = inventory.find<KubeObject & { spec?: { replicas?: number } }>(kind, namespace, name);
-  const pod = inventory.pods.find(({ owner }) => owner === target);
+  const [pod] = target === undefined ? [] : inventory.podsOf(target);
   if (pod !== undefined) lintRequests(spec, pod, report);
   const replicas = target?.spec?.replicas;
   if (replicas === undefined) return;

@@ -39,31 +39,29 @@ export function isBuiltIn(kind: string, namespace: string | undefined, name: str
   }
 }
 
-/** True if `creator`, an object of the same namespace, creates the object of that kind and name. */
-export function isCreatedBy(creator: KubeObject, kind: string, name: string): boolean {
-  if (creator.kind === 'StatefulSet' && kind === 'PersistentVolumeClaim')
-    return isClaimOf(creator as V1StatefulSet, name);
-  if (!isCustom(creator)) return false;
-  const own = creator.metadata.name;
-  const isDerived = own !== undefined && (name === own || name.startsWith(`${own}-`));
-  return isDerived || mentions(creator, name);
+/** Patterns for the names that `creator` creates in its namespace. `shop-*` stands for any suffix, and `data-store-#` for any ordinal. */
+export function createdNamesOf(creator: KubeObject): readonly string[] {
+  const { name } = creator.metadata;
+  const templates = creator.kind === 'StatefulSet' ? (creator as V1StatefulSet).spec?.volumeClaimTemplates : undefined;
+  const claims = Array.isArray(templates) ? templates.map((one) => `${one?.metadata?.name ?? ''}-${name ?? ''}-#`) : [];
+  if (!isCustom(creator)) return claims;
+  return [...claims, ...(name === undefined ? [] : [name, `${name}-*`]), ...mentionsOf(creator)];
 }
 
-/** Such as `data-store-0`: template, set, ordinal. */
-function isClaimOf({ metadata, spec }: V1StatefulSet, name: string): boolean {
-  return (spec?.volumeClaimTemplates ?? []).some((template) => {
-    const prefix = `${template.metadata?.name ?? ''}-${metadata?.name ?? ''}-`;
-    return name.startsWith(prefix) && /^\d+$/.test(name.slice(prefix.length));
-  });
+/** The patterns of `createdNamesOf` that match this name. */
+export function creatorKeysOf(kind: string, name: string): readonly string[] {
+  const prefixes = [...name.matchAll(/-/g)].map(({ index }) => `${name.slice(0, index)}-*`);
+  return [name, ...prefixes, ...(kind === 'PersistentVolumeClaim' ? [name.replace(/-\d+$/, '-#')] : [])];
 }
 
 /** Fields that name objects that must already exist: references, and pod templates. */
 const consuming = /Refs?$|^template$|^metadata$/;
 
-/** True if a string anywhere in `value` is `name`, other than where it names a dependency of the object. */
-export function mentions(value: object, name: string): boolean {
-  return Object.entries(value).some(([key, field]: [string, unknown]) => {
-    if (consuming.test(key)) return false;
-    return field === name || (typeof field === 'object' && field !== null && mentions(field, name));
+/** The strings anywhere in `value`, other than those that name a dependency of the object. */
+export function mentionsOf(value: object): readonly string[] {
+  return Object.entries(value).flatMap(([key, field]: [string, unknown]) => {
+    if (consuming.test(key)) return [];
+    if (typeof field === 'string') return [field];
+    return typeof field === 'object' && field !== null ? mentionsOf(field) : [];
   });
 }

@@ -10,7 +10,7 @@ import { isCrd } from '../kinds/kind-class.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { definitionOf } from '../schema/definitions.ts';
 import { extraFields } from '../schema/extra-fields.ts';
-import type { Inventory } from './inventory.ts';
+import type { Inventory, KeysOf } from './inventory.ts';
 import type { ReportFinding } from './lint-rule.ts';
 
 /** Checks a CRD; other kinds pass. */
@@ -25,13 +25,12 @@ export function lintFields(object: KubeObject, _inventory: Inventory, report: Re
   for (const { path, message } of extraFields(object, definitionOf)) report('unknown-field', path, message);
 }
 
+const byDefinedKind: KeysOf = (object) => (isCrd(object) ? [`${object.spec.names.kind}.${object.spec.group}`] : []);
+
 /** Validates an object against its CRD in the bundle, except for CEL rules and formats. */
-export function lintCustomResource(object: KubeObject, { objects }: Inventory, report: ReportFinding): void {
+export function lintCustomResource(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
   const [group, version] = object.apiVersion.split('/');
-  for (const each of objects) {
-    if (!isCrd(each)) continue;
-    const { spec } = each;
-    if (spec.group !== group || spec.names.kind !== object.kind) continue;
+  for (const { spec } of inventory.lookUp(byDefinedKind, `${object.kind}.${group}`).filter(isCrd)) {
     const { schema, subresources } = spec.versions.find(({ name }) => name === version) ?? {};
     const root = schema?.openAPIV3Schema as StructuralSchema | undefined; // `crd-invalid` reports the missing schema
     if (root === undefined) continue;

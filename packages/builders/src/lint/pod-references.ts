@@ -7,8 +7,7 @@ import { missing } from './references-message.ts';
 
 /** Checks the references in the pods that `object` creates. */
 export function lintPodReferences(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
-  for (const pod of inventory.pods) {
-    if (pod.owner !== object) continue;
+  for (const pod of inventory.podsOf(object)) {
     const check = sourceChecker(pod, inventory, report);
     allContainers(pod).forEach(({ container, path }) => lintEnvironment(container, path, check));
     pod.spec.volumes?.forEach((volume, index) => lintVolume(volume, `${pod.path}.volumes[${index}]`, check));

@@ -6,8 +6,7 @@ import type { ReportFinding } from './lint-rule.ts';
 
 /** Reports what Pod Security admission at level *restricted* would reject. */
 export function lintPodSecurity(object: KubeObject, inventory: Inventory, report: ReportFinding): void {
-  for (const { owner, spec, path } of inventory.pods) {
-    if (owner !== object) continue;
+  for (const { spec, path } of inventory.podsOf(object)) {
     checkRestrictedPod(spec, path, (at, message) => report('pod-security-restricted', at, message));
   }
 }

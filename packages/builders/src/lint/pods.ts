@@ -19,8 +19,7 @@ export function lintPods(object: KubeObject, inventory: Inventory, report: Repor
     const message = `${name.length} characters; above ${maxStatefulSetName} the revision label of its pods overflows`;
     report('stateful-set-name', 'metadata.name', message);
   }
-  for (const pod of inventory.pods) {
-    if (pod.owner !== object) continue;
+  for (const pod of inventory.podsOf(object)) {
     for (const { container, path } of allContainers(pod)) {
       lintImage(container, path, report);
       lintRequirements(container, path, pod, report);
