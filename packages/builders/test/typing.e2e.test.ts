@@ -12,7 +12,7 @@ const fromHere = createRequire(import.meta.url);
 /** Written next to the fixtures for one test, and removed after it. */
 const scratch = join(project, 'scratch.test-d.ts');
 
-type Compiler = 'typescript-7' | 'typescript-5.9' | 'typescript-5.4';
+type Compiler = 'typescript-7' | 'typescript-5.9' | 'typescript-5.7';
 
 function check(compiler: Compiler, config: string = project): Promise<{ code: number | string; output: string }> {
   const home = dirname(fromHere.resolve(`${compiler}/package.json`));
@@ -38,9 +38,9 @@ describe('types', () => {
     },
   );
 
-  it('check for a consumer on typescript 5.4, the oldest supported', { timeout: 240_000 }, async () => {
+  it('check for a consumer on typescript 5.7, the oldest supported', { timeout: 240_000 }, async () => {
     const consumer = join(project, 'consumer.tsconfig.json');
-    expect(await check('typescript-5.4', consumer)).toEqual({ code: 0, output: '' });
+    expect(await check('typescript-5.7', consumer)).toEqual({ code: 0, output: '' });
   });
 
   it.each([
