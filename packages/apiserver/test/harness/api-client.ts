@@ -66,7 +66,7 @@ export class ApiClient implements AsyncDisposable {
         authorization: `Bearer ${this.#access.token}`,
         'content-type': method === 'PATCH' ? contentTypes[type] : 'application/json',
       },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+      ...(body === undefined ? {} : { body: Buffer.isBuffer(body) ? body : JSON.stringify(body) }),
     });
     response.body.on('error', () => {}); // reading it rejects, unless it breaks before that
     return { status: response.statusCode, body: (await response.body.json()) as Answer['body'] };
