@@ -111,7 +111,17 @@ function objectTypesOf(
   const { checker } = project;
   if (method === 'apply') return checker.getTypeArguments(checker.getTypeAtLocation(call) as TypeReference);
   const tokens = [...call.arguments].slice(0, method === 'prune' ? undefined : 1);
-  return tokens.map((token) => fieldOf(project, checker.getTypeAtLocation(token), '~object'));
+  const types = tokens.flatMap((token) =>
+    project.ts.isSpreadElement(token) ? itemTypesOf(project, token.expression) : [checker.getTypeAtLocation(token)],
+  );
+  return types.map((type) => fieldOf(project, type, '~object'));
+}
+
+/** The types of the items of a constant list. `prune` accepts no plain array, because that may be empty. */
+function itemTypesOf({ checker }: TypeScriptProject, list: Node): readonly Type[] {
+  const type = checker.getTypeAtLocation(list);
+  if (checker.getPropertyOfType(type, '0') === undefined) return [];
+  return checker.getTypeArguments(type as TypeReference);
 }
 
 function optionsOf({ ts }: TypeScriptProject, argument: Node | undefined): ContextCall['options'] {
