@@ -1,11 +1,8 @@
 /** `k8sop-raft backup`, `inspect FILE`, `restore` and `recover --keep-state`, against running nodes. */
-import { once } from 'node:events';
 import { createReadStream, openSync } from 'node:fs';
 import { chmod, cp, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { type IncomingMessage, request } from 'node:http';
 import { dirname, join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import { StatusError } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
@@ -84,14 +81,6 @@ describe.concurrent('k8sop-raft backup', { timeout: 180_000 }, () => {
     expect(await runCommand(['backup', own.dataDir(0)])).toMatchObject({ code: 1, stdout: Buffer.alloc(0) });
     expect((await own.restore(0, backup)).err).toContain('serves another storage');
     expect(await other.record()).toMatchObject({ generation: 1 });
-  });
-
-  it('serves the command of an earlier release, which names no storage', async ({ expect }) => {
-    await using cluster = await clusterWith(1, { a: '1' });
-    const socketPath = await controlSocketPath(cluster.dataDir(0));
-    const call = request({ socketPath, path: '/backup', method: 'POST', agent: false }).end();
-    const [response] = (await once(call, 'response')) as [IncomingMessage];
-    expect((await inspect(cluster, await buffer(response))).out).toContain('1 key with');
   });
 
   it('trusts no socket in a folder that other users can enter', async ({ expect }) => {

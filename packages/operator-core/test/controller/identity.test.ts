@@ -35,8 +35,8 @@ class Cleaning {
   constructor(isClean: boolean) {
     this.isClean = isClean;
   }
-  async finalize(): Promise<Action> {
-    return this.isClean ? Action.awaitChange() : Action.requeue('10ms');
+  async finalize(): Promise<Action | undefined> {
+    return this.isClean ? undefined : Action.requeue('10ms');
   }
 }
 

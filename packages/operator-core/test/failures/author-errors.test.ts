@@ -76,7 +76,7 @@ describe('an author error', () => {
       await applied;
       return Action.awaitChange();
     };
-    await using running = await RunningOperator.start(cluster, webApps(handler));
+    await using running = await RunningOperator.start(cluster, webApps(handler).owns(ConfigMap));
     await cluster.create(paths.webapps, webApp('a'));
     await expect.poll(() => cluster.get(`${paths.configmaps}/shared`)).toMatchObject({ data: { key: 'first' } });
     expect(running.log.lines.filter(({ msg }) => msg === 'reconcile failed')).toEqual([]);
@@ -90,7 +90,7 @@ describe('an author error', () => {
       kept.add(ctx);
       return Action.awaitChange();
     };
-    await using running = await RunningOperator.start(cluster, webApps(handler));
+    await using running = await RunningOperator.start(cluster, webApps(handler).owns(ConfigMap));
     await cluster.create(paths.webapps, webApp('a'));
     const [ctx] = (await kept.atLeast(1)) as [Ctx];
     await new Promise(setImmediate); // the reconcile has returned

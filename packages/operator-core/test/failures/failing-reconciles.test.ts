@@ -63,7 +63,10 @@ it('credentials that the server no longer accepts are reported as such', async (
 
 it('the permission to delete children must be declared with deletable: true, because a plain .owns() does not grant it', async () => {
   cluster.api.deny('admin', [{ verbs: ['delete'], resources: ['configmaps'] }]);
-  const operator = webApps(async (ctx) => ctx.delete(ConfigMap, 'old')).owns(ConfigMap);
+  const operator = webApps(async (ctx) => {
+    await ctx.apply(new ConfigMap('old'));
+    await ctx.delete(ConfigMap, 'old');
+  }).owns(ConfigMap);
   await using running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
   const { remedy } = await running.log.logged(({ msg }) => msg === 'reconcile failed');

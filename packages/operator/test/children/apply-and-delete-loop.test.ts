@@ -8,6 +8,7 @@ import { testOperator } from '../test-operator.ts';
 const isBackoff = ({ msg }: Line): boolean => msg.endsWith('the next reconcile waits');
 const prune = (ctx: Ctx) => ctx.prune(ConfigMap);
 const deleteFirst = (ctx: Ctx) => ctx.delete(ConfigMap, 'p0');
+const deleteAny = (ctx: Ctx) => ctx.delete(ConfigMap, 'p0', { owned: false });
 
 async function followSwitch(ctx: Ctx): Promise<void> {
   const isOn = (await ctx.get(ServiceAccount, 'switch'))?.metadata.labels?.['on'] === 'yes';
@@ -42,6 +43,7 @@ it('waits at most 2 s, however often the handler replaces a child that has faile
   await after(t, site('p0'));
   for (let failure = 0; failure < 8; failure++) {
     await t.advance('3s');
+    await t.idle();
     await after(t, map('p0', { labels: { failed: 'yes' } }));
   }
   expect(log.lines.filter(isBackoff).map(({ delayMs }) => delayMs)).toEqual([
@@ -73,7 +75,7 @@ it('follows a watched object that keeps switching a child on and off without a d
 
 it('deletes what another client keeps creating without a delay', async () => {
   const log = new CapturedLog();
-  const operator = sites(deleteFirst).watches(ConfigMap, (_, cache) => cache.list(Site));
+  const operator = sites(deleteAny).watches(ConfigMap, (_, cache) => cache.list(Site));
   await using t = await testOperator(operator.logger(log.logger()), options);
   await after(t, site());
   for (const _ of [1, 2, 3, 4]) expect(await after(t, map('p0'))).toEqual([]);

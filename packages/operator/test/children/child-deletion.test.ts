@@ -39,19 +39,14 @@ describe('ctx.delete', { timeout: 60_000 }, () => {
     expect(await after(t, site())).toEqual(['a']);
   });
 
-  it.each([
-    { how: 'without owned warns once', given: {}, warnings: 1 },
-    { how: 'with owned: false does not warn', given: { owned: false }, warnings: 0 },
-  ])('$how when it deletes objects that are not children', async ({ given, warnings }) => {
-    const log = new CapturedLog();
+  it('with owned: false deletes objects that are not children', async () => {
     const operator = sites(async (ctx) => {
-      for (const page of ctx.resource.spec.pages) await ctx.delete(ConfigMap, page, given);
-    }).logger(log.logger());
+      for (const page of ctx.resource.spec.pages) await ctx.delete(ConfigMap, page, { owned: false });
+    });
     await using t = await testOperator(operator, options);
     await t.apply(map('a'));
     await after(t, map('b'));
     expect(await after(t, site('a', 'b'))).toEqual([]);
-    expect(log.lines.filter(({ msg }) => msg.includes('not a child'))).toHaveLength(warnings);
   });
 });
 

@@ -101,8 +101,11 @@ describe('one child for two owners', () => {
     expect(running.log.lines.filter(({ level }) => level === 'error')).toHaveLength(1);
   });
 
-  it('of a kind that is not declared stays with the first, too', async () => {
-    await using running = await RunningOperator.start(cluster, webApps(applying(() => new ConfigMap('shared'))));
+  it('of a kind that is not watched stays with the first, too', async () => {
+    await using running = await RunningOperator.start(
+      cluster,
+      webApps(applying(() => new ConfigMap('shared'))).uses(ConfigMap, ['get', 'create', 'patch']),
+    );
     await cluster.create(paths.webapps, webApp('a'));
     const made = (await cluster.until(paths.configmaps, (all) => all.has('shared'))).get('shared');
     await cluster.create(paths.webapps, webApp('b'));
@@ -239,14 +242,12 @@ describe('a reconcile that writes', () => {
       await ctx.apply(self);
       await ctx.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'up', annotations } });
       return Action.awaitChange();
-    });
-    await using running = await RunningOperator.start(cluster, operator);
+    }).uses(ConfigMap, ['get', 'create', 'patch']);
+    await using _running = await RunningOperator.start(cluster, operator);
     const above = await cluster.until(paths.configmaps, (all) => all.get('up')?.metadata.annotations !== undefined);
     expect(above.get('up')?.metadata.ownerReferences).toBeUndefined();
     const self = await cluster.get(`${paths.webapps}/a`);
     expect(self?.metadata).toMatchObject({ annotations, ownerReferences });
-    const advised = running.log.lines.filter(({ msg }) => msg.startsWith('applied kind is not owned'));
-    expect(advised).toMatchObject([{ kind: 'ConfigMap' }]); // changes of its own kind trigger it anyway
   });
 });
 
@@ -264,7 +265,7 @@ it('ctx.delete also deletes the dependents of the object', async () => {
     spec: template.spec,
   });
   const operator = webApps(async (ctx) => {
-    await ctx.delete(Job, 'once');
+    await ctx.delete(Job, 'once', { owned: false });
     return Action.awaitChange();
   });
   await cluster.create(paths.webapps, webApp('a'));

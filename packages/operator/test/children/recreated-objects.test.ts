@@ -147,12 +147,14 @@ describe('an object that is deleted while its handler runs', () => {
       await ctx.delete(WebApp, ctx.name);
       await deletions.atLeast(1);
       await ctx.apply(new ConfigMap('last-words').data('aborted', String(ctx.signal.aborted)), { owned: false });
-    }).where(
-      new Predicate(({ type, object }) => {
-        for (const deleted of [type].filter((one) => one === 'deleted')) deletions.add(`${deleted} ${object.kind}`);
-        return true;
-      }),
-    );
+    })
+      .uses(ConfigMap, ['get', 'create', 'patch'])
+      .where(
+        new Predicate(({ type, object }) => {
+          for (const deleted of [type].filter((one) => one === 'deleted')) deletions.add(`${deleted} ${object.kind}`);
+          return true;
+        }),
+      );
     await using _running = await RunningOperator.start(cluster, operator);
     await cluster.create(paths.webapps, webApp('a'));
     const written = await cluster.until(paths.configmaps, (all) => all.has('last-words'));
