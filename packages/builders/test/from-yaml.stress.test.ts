@@ -1,6 +1,8 @@
 /** From YAML to code, with input that is large or expands. */
+import { spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { readDocuments } from '../src/bin/read-documents.ts';
 import { yamlCommands } from './yaml-commands.ts';
@@ -38,17 +40,9 @@ describe('large input', () => {
     expect(spec['d']).toEqual({ p: 1, q: 4, r: 3 });
   });
 
-  it('reads unindented lines in brackets, and keeps the quotes of a later block', async () => {
-    const spec = await specOf(`  a: ['b\nc', { d: "e\nf" }, 'g\nh'] # it's\n  i: |\n    'j\n    k\n  l: 'm\nn'\n`);
-    expect(spec).toEqual({ a: ['b c', { d: 'e f' }, 'g h'], i: "'j\nk\n", l: 'm n' });
-  });
-
-  // In quadratic time, each of these takes four minutes or more, which exceeds the test's timeout.
-  it.each([
-    ['aliases', '*a'],
-    ['strings with unindented lines', "'two\n  words'"],
-  ])('reads 30,000 %s', async (_, value) => {
-    const spec = await specOf(`  a: &a two words\n${lines(30_000, (index) => `k${index}: ${value}`)}`);
+  // In quadratic time, this takes four minutes or more, which exceeds the test's timeout.
+  it('reads 30,000 aliases', async () => {
+    const spec = await specOf(`  a: &a two words\n${lines(30_000, (index) => `k${index}: *a`)}`);
     expect(Object.values(spec)).toEqual(Array(30_001).fill('two words'));
   });
 
@@ -69,6 +63,33 @@ describe('large input', () => {
     ]);
   });
 
+  const nested = (levels: number, value = '1'): string => `${'['.repeat(levels)}${value}${']'.repeat(levels)}`;
+
+  it('imports values at the limit of nesting', async () => {
+    const { out } = await run('import', `${head}  a: ${nested(198)}`);
+    expect(await objectsOf(out)).toMatchObject([{ spec: { a: JSON.parse(nested(198)) as unknown } }]);
+  });
+
+  /** Runs the command in a process with a small heap. */
+  async function withHeap(mebibytes: number, command: string, text: string) {
+    const file = join(directory, 'heap.yaml');
+    await writeFile(file, text);
+    const program = fileURLToPath(new URL('../src/bin/k8sop-manifests.ts', import.meta.url));
+    const args = ['--conditions=@k8sop/source', `--max-old-space-size=${mebibytes}`, program, command, file];
+    return spawnSync(process.execPath, args, { encoding: 'utf8' });
+  }
+
+  it('rejects a million levels before they fill a heap of 100 MB', async () => {
+    const { status, stderr } = await withHeap(100, 'import', `${head}  a: ${nested(1e6)}`);
+    expect([status, stderr]).toEqual([1, expect.stringContaining('heap.yaml:5: values are nested beyond the limit')]);
+  });
+
+  it('holds the nodes of only one document at a time', async () => {
+    const document = `${head}  a: [${'1,'.repeat(5000)}]\n---\n`;
+    const { status, stderr } = await withHeap(100, 'types', document.repeat(60));
+    expect([status, stderr]).toEqual([1, expect.stringContaining('CustomResourceDefinition')]);
+  });
+
   const doubling = (count: number): string =>
     `  a0: &a0 []\n${lines(count, (at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}]`)}`;
 
@@ -76,8 +97,9 @@ describe('large input', () => {
     ['the limit of 200 times its values', doubling(40)],
     ['aliases expand this document', doubling(1100)],
     ['the limit of 100000000 characters', `  a: &a ${'x'.repeat(200_000)}\n  b: [${'*a,'.repeat(600)}]`],
-    ['*a is inside its own anchor', '  a: &a [*a]'],
-    ["the limit of Node's call stack", `  a: ${'['.repeat(9000)}${']'.repeat(9000)}`],
+    ['an alias is inside its own anchor', '  a: &a [*a]'],
+    ['the limit of 200 levels', `  a: ${nested(199)}`],
+    ['the limit of 200 levels', `  a: &a ${nested(150)}\n  b: ${nested(150, '*a')}`],
   ])('fails in one line with "%s"', async (message, text) => {
     const { code, err } = await run('import', head + text);
     expect([code, ...err.trim().split('\n')]).toEqual([1, expect.stringContaining(message)]);

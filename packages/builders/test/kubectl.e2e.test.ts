@@ -23,6 +23,9 @@ import { dirname, join } from 'node:path';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { readDocuments } from '../src/bin/read-documents.ts';
 import { goldenPrograms } from './golden-programs.ts';
+import { yamlCommands } from './yaml-commands.ts';
+
+const yaml = await yamlCommands();
 
 type Bag = Record<string, unknown>;
 
@@ -142,6 +145,52 @@ list:\n${list.map((value) => `- ${value}\n`).join('')}`;
     const ours = await readDocuments(file);
     await rm(dirname(file), { recursive: true });
     expect(ours).toEqual([await run('label --local -f - decoded=yes', text)]);
+  });
+
+  describe('writes awkward strings, and import', () => {
+    const pieces = [
+      ...' \n\t\r#:-|>"\'\\{}[],&*!%@`?a0é😀\u00a0\u001b\u200b\u3000\ufeff',
+      '---',
+      'null',
+      'no',
+      '1e3',
+      '<<',
+      '${a}',
+      ' word'.repeat(20),
+    ];
+    let state = 1;
+    const random = (): number => (state = (state * 48_271) % 2_147_483_647);
+    const strings = (from: readonly string[]): string[] =>
+      Array.from({ length: 3000 }, () =>
+        Array.from({ length: random() % 9 }, () => from[random() % from.length]).join(''),
+      );
+
+    async function throughKubectl(format: string, values: readonly string[]) {
+      const spec = {
+        values,
+        nested: values.map((value) => ({ value })),
+        keys: Object.fromEntries(values.map((value) => [`${value}.`, 1])),
+      };
+      const object = { apiVersion: 'example.com/v1', kind: 'Thing', metadata: { name: 'a' }, spec };
+      const { stdout } = await kubectl.run(`label --local -f - a=b -o ${format}`.split(' '), JSON.stringify(object));
+      return { spec, ...(await yaml.run('import', stdout)) };
+    }
+
+    it.each([
+      ['yaml', pieces],
+      ['json', [...pieces, ...'\u007f\u0085\u2028\u2029']], // kubectl cannot print the first two as YAML
+    ])('gets them back from %s', async (format, from) => {
+      const { spec, out, err } = await throughKubectl(format, strings(from));
+      expect(err).not.toContain('input.yaml');
+      expect(await yaml.objectsOf(out)).toMatchObject([{ spec }]);
+    });
+
+    it('rejects the line separators that kubectl leaves unescaped in YAML', async () => {
+      expect(await throughKubectl('yaml', ['a\u2028b'])).toMatchObject({
+        code: 1,
+        err: expect.stringContaining('U+2028'),
+      });
+    });
   });
 });
 

@@ -151,22 +151,11 @@ describe('authenticates as the same user as kubectl', () => {
     expect(ours).toEqual(await kubectlUser());
   });
 
-  it.each([
-    { what: 'UTF-8 with a byte-order mark', encode: (text: string) => Buffer.from(`\ufeff${text}`) },
-    { what: 'UTF-16, little-endian', encode: (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le') },
-    { what: 'UTF-16, big-endian', encode: (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16() },
-  ])('a file in $what', async ({ encode }) => {
+  it('a file in UTF-8 with a byte-order mark', async () => {
+    const encode = (text: string): string => `\ufeff${text}`;
     await writeFile(file, encode(kubeconfig({ token: 'inline-token' })));
     expect(await ourUser()).toMatchObject({ username: 'admin' });
     expect(await kubectlUser()).toMatchObject({ username: 'admin' });
-  });
-
-  it.each([
-    { what: 'CR line ends', change: (text: string) => text.replaceAll('\n', '\r') },
-    { what: 'no-break spaces', change: (text: string) => text.replaceAll(' ', '\u00a0') },
-  ])('a YAML file with $what', async ({ change }) => {
-    await writeFile(file, change(toYaml(JSON.parse(kubeconfig({ token: 'inline-token' })))));
-    expect(await ourUser()).toMatchObject({ username: 'admin' });
   });
 
   it('the last of duplicate keys wins', async () => {

@@ -3,8 +3,9 @@
  * beside its models; where that package is not installed, there are none.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import nodeModule from 'node:module';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { packageFolder } from '@k8sop/builders/files';
 
 export interface TypeDocs {
   readonly text: string;
@@ -35,8 +36,7 @@ function models(): Models {
 
 function findModels(): Models {
   try {
-    const manifest = nodeModule.findPackageJSON('@kubernetes/client-node', import.meta.url) ?? '';
-    const folder = join(dirname(manifest), 'dist/gen/models');
+    const folder = join(packageFolder('@kubernetes/client-node', fileURLToPath(import.meta.url)), 'dist/gen/models');
     return { folder, names: new Set(readdirSync(folder)) };
   } catch {
     return { folder: '', names: new Set() };

@@ -25,6 +25,9 @@ const number: ScalarRule = {
   resolve: (text) => numberOf(text) ?? text,
 };
 
+/** Only for the explicit tag `!!int`. */
+const integer: ScalarRule = { tag: 'tag:yaml.org,2002:int', resolve: (text) => number.resolve(text) };
+
 /** Text in base64, as Python writes bytes. */
 const binary: ScalarRule = {
   tag: 'tag:yaml.org,2002:binary',
@@ -34,7 +37,7 @@ const binary: ScalarRule = {
 /** Options with which the package `yaml` reads plain scalars as kubectl does. */
 export const kubectlYaml: { schema: 'failsafe'; customTags: ('null' | ScalarRule)[]; merge: true } = {
   schema: 'failsafe',
-  customTags: ['null', bool, number, binary],
+  customTags: ['null', bool, number, integer, binary],
   merge: true,
 };
 

@@ -55,7 +55,7 @@ const { signal } = new AbortController();
 
 it.each([
   ['YAML', kubectl],
-  ['YAML redirected by PowerShell', Buffer.from(`\ufeff${kubectl.replaceAll('\n', '\r\n')}`, 'utf16le')],
+  ['YAML with a byte-order mark and CRLF', `\ufeff${kubectl.replaceAll('\n', '\r\n')}`],
   ['a list in JSON', JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [secret] }, undefined, 4)],
   ['one object in JSON', JSON.stringify(secret)],
 ])('reads what kubectl prints: %s', async (_, content) => {
@@ -108,23 +108,32 @@ it.each([
     kubectl.slice(0, kubectl.indexOf('    uid')),
     'is truncated or is not a list of Kubernetes objects',
   ],
-  ['broken YAML', kubectl.replace('password: aHVudGVyMg==', 'password: *aHVudGVyMg'), '(line 5)'],
-  ['a tab', kubectl.replace('  data:', '\tdata:'), 'bad.yaml:4: Tabs are not allowed'],
+  [
+    'broken YAML',
+    kubectl.replace('password: aHVudGVyMg==', 'password: *aHVudGVyMg'),
+    'bad.yaml:5: an alias has no anchor',
+  ],
+  ['a tab', kubectl.replace('  data:', '\tdata:'), 'bad.yaml:4: this line is indented with a tab'],
+  ['UTF-16', Buffer.from(`\ufeff${kubectl}`, 'utf16le'), 'bad.yaml is not UTF-8 text; save it as UTF-8'],
+  [
+    'a line separator',
+    kubectl.replace('aHVudGVyMg==', "'aHVudGVyMg\u2028      =='"),
+    'use JSON, as kubectl get -o json prints it',
+  ],
+  [
+    'more than 32 MiB of YAML',
+    kubectl.padEnd(32 * 2 ** 20 + 1),
+    'larger than the limit of 32 MiB for anything but a whole list in JSON',
+  ],
+  [
+    'a deeply nested object',
+    `{"items":[{"kind":"Secret","data":${'['.repeat(6000)}${']'.repeat(6000)}}]}`,
+    'object 1 is nested beyond the limit of 200 levels',
+  ],
   ['a manifest', 'apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\n', 'object 1 has no valid metadata.uid'],
   ['nothing', '', 'has no objects'],
 ])('rejects a file with %s, without quoting it', async (_, content, message) => {
   const error = await readSnapshot(await fileWith('bad.yaml', content)).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ code: 'SNAPSHOT_INVALID', message: expect.stringContaining(message) });
   expect(String(error)).not.toContain('aHVudGVyMg');
-});
-
-it.each([
-  ["'one\u2028      two'\n", 'one\u2028two'],
-  ["'one\u2029\u2028      two\u2028'\n", 'one\u2029\u2028two\u2028'],
-  ['|\n      one\u2028        two\n\u2029      three\n', 'one\u2028  two\n\u2029three\n'],
-  ['|\n      one\n      two\u2028', 'one\ntwo\u2028'],
-  ['"one\u2028two"\n', 'one\u2028two'],
-])('reads the line separators of YAML 1.1 in %j as kubectl writes them', async (scalar, password) => {
-  const file = await fileWith('separators.yaml', kubectl.replace('aHVudGVyMg==\n', scalar));
-  expect((await readSnapshot(file)).objects).toEqual([{ ...secret, data: { password } }]);
 });

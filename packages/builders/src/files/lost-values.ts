@@ -1,9 +1,10 @@
 /** Finds the values of a YAML document that reading it loses: those of duplicate keys, and the last digits of large integers. */
 import type * as Yaml from 'yaml';
+import type { YamlLibrary } from './yaml-library.ts';
 import { problemAt, type YamlProblem } from './yaml-problem.ts';
 
 /** The parser's own check compares each key with all others. */
-export function duplicateKeys({ isScalar, visit }: typeof Yaml, document: Yaml.Document): YamlProblem[] {
+export function duplicateKeys({ isScalar, visit }: YamlLibrary, document: Yaml.Document): YamlProblem[] {
   const found: YamlProblem[] = [];
   visit(document, {
     Map(_, { items }) {
@@ -21,7 +22,7 @@ export function duplicateKeys({ isScalar, visit }: typeof Yaml, document: Yaml.D
 
 /** The integers that JavaScript prints with other digits. */
 export function roundedIntegers(
-  { isPair, isScalar, isCollection }: typeof Yaml,
+  { isPair, isScalar, isCollection }: YamlLibrary,
   document: Yaml.Document,
 ): YamlProblem[] {
   const search = (node: unknown, path: string): YamlProblem[] => {

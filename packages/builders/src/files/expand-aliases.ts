@@ -1,5 +1,6 @@
 /** Resolves YAML aliases in one pass. The parser searches the whole document for each alias, and allows fewer of them than kubectl. */
 import type * as Yaml from 'yaml';
+import type { YamlLibrary } from './yaml-library.ts';
 import { problemAt, type YamlProblem } from './yaml-problem.ts';
 
 /** kubectl allows a factor of 100. */
@@ -12,7 +13,7 @@ interface Size {
 }
 
 /** Replaces each alias by the node of its anchor. After a problem, the document must not be read. */
-export function expandAliases(yaml: typeof Yaml, document: Yaml.Document): YamlProblem | undefined {
+export function expandAliases(yaml: YamlLibrary, document: Yaml.Document): YamlProblem | undefined {
   const expansion = new Expansion(yaml);
   expansion.expand(document.contents);
   const { problem, written, added } = expansion;
@@ -30,12 +31,12 @@ class Expansion {
   readonly written: Size = { nodes: 0, characters: 0 };
   /** By aliases. */
   readonly added: Size = { nodes: 0, characters: 0 };
-  readonly #yaml: typeof Yaml;
+  readonly #yaml: YamlLibrary;
   readonly #anchors = new Map<string, Yaml.Node>();
   /** The expanded size of each anchored node that is complete. */
   readonly #sizes = new Map<Yaml.Node, Size>();
 
-  constructor(yaml: typeof Yaml) {
+  constructor(yaml: YamlLibrary) {
     this.#yaml = yaml;
   }
 
@@ -61,13 +62,12 @@ class Expansion {
   }
 
   #resolve(alias: Yaml.Alias): Yaml.Node | undefined {
-    const name = `*${alias.source}`;
     const node = this.#anchors.get(alias.source);
     const size = node && this.#sizes.get(node);
     if (node === undefined) {
-      this.problem ??= problemAt(alias, `${name} is an alias without an anchor; for a string, write '${name}'`);
+      this.problem ??= problemAt(alias, 'an alias has no anchor; quote a string that begins with *');
     } else if (size === undefined) {
-      this.problem ??= problemAt(alias, `${name} is inside its own anchor; a value cannot contain itself`);
+      this.problem ??= problemAt(alias, 'an alias is inside its own anchor; a value cannot contain itself');
     } else {
       this.added.nodes += size.nodes;
       this.added.characters += size.characters;
