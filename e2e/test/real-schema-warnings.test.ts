@@ -1,5 +1,5 @@
-/** The warnings of `customResource()`, and the reference's table of cases without one, agree with a real API server. */
-import { cel, customResource, immutable, IntOrString, Raw, withRules } from '@k8sop/builders/crd';
+/** The rules and warnings of `customResource()`, and the reference's table of keywords that differ, agree with a real API server. */
+import { cel, customResource, immutable, Raw, withRules } from '@k8sop/builders/crd';
 import { type TSchema, Type } from 'typebox';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
@@ -11,16 +11,19 @@ const probes = `/apis/${group}/v1/namespaces/default/probes?dryRun=All`;
 const Event = Type.Enum(['push', 'v1.0']);
 const fields = {
   on: Type.Union([Event, Type.Array(Event)]),
-  minimum: Type.Number({ minimum: 0.1 }),
-  maximum: Type.Number({ maximum: -1.5 }),
   rule: withRules(Type.Number(), cel('self >= 0.1')),
   above: Type.Number({ exclusiveMinimum: 0.5 }),
   below: Type.Number({ exclusiveMaximum: 0.5 }),
   host: Type.String({ format: 'hostname' }),
   uri: Type.String({ format: 'uri' }),
   space: Type.String({ pattern: String.raw`^\s$` }),
-  port: Type.Intersect([IntOrString(), Type.Integer()]),
   raw: Raw(),
+  zone: immutable(Type.String()),
+  owner: immutable(Type.Union([Type.String(), Type.Null()])),
+  storage: Type.Union([
+    Type.Object({ type: Type.Literal('disk'), class: Type.Optional(immutable(Type.String())) }),
+    Type.Object({ type: Type.Literal('bucket') }),
+  ]),
   nullable: Raw(undefined, { nullable: true }),
 };
 const Probe = customResource({ group, version: 'v1', kind: 'Probe', spec: Type.Partial(Type.Object(fields)) });
@@ -42,13 +45,10 @@ it.each([
   [{ on: 'v1x0' }, 422],
   [{ on: ['pull'] }, 422],
   [{ on: true }, 422],
-  [{ minimum: 0 }, 201],
-  [{ maximum: -1 }, 201],
   [{ rule: 0 }, 422],
   [{ rule: 1 }, 201],
   [{ above: 0 }, 422],
   [{ below: 0 }, 422],
-  [{ port: 'http' }, 201],
   [{ host: 'db-1' }, 422],
   [{ uri: '/a' }, 201],
   [{ space: '\u00a0' }, 422],
@@ -56,8 +56,24 @@ it.each([
   expect((await create(spec)).status).toBe(status);
 });
 
-it('names the two bounds that let a wrong whole number pass', () => {
-  expect(Probe.warnings.map(({ path }) => path.split('.').at(-1))).toEqual(['minimum', 'maximum']);
+const disk = (fields: object) => ({ storage: { type: 'disk', ...fields } });
+
+it.each<[string, object, object, number]>([
+  ['set later', {}, { zone: 'a' }, 200],
+  ['removed', { zone: 'a' }, { zone: null }, 422],
+  ['replaced by null', { owner: 'a' }, { owner: null }, 422],
+  ['removed from a member of a union', disk({ class: 'a' }), disk({ class: null }), 422],
+  ['removed with its member of a union', disk({ class: 'a' }), { storage: { type: 'bucket', class: null } }, 422],
+  ['absent while the member changes', disk({}), { storage: { type: 'bucket' } }, 200],
+])('responds to an immutable value that is %s', async (title, spec, change, status) => {
+  const name = title.replaceAll(' ', '-');
+  const stored = `/apis/${group}/v1/namespaces/default/probes`;
+  const { metadata } = await api.create(stored, Probe.manifest(name, { spec }));
+  const changed = JSON.stringify({ ...spec, ...change }, (key, value) =>
+    key === 'owner' ? value : (value ?? undefined),
+  );
+  const object = { ...Probe.manifest(name, { spec: JSON.parse(changed) }), metadata };
+  expect((await api.send('PUT', `${stored}/${name}`, object)).status).toBe(status);
 });
 
 it('prunes null in Raw(), unless it is nullable', async () => {

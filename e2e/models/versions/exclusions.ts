@@ -10,7 +10,7 @@ interface Step {
 }
 
 const exclusions: Readonly<Record<string, (step: Step) => boolean>> = {
-  'an item without a key is replaced, which looks like an edit': ({ write, before, after }) => {
+  'an item without a key is replaced, which is rejected or looks like an edit': ({ write, before, after }) => {
     const [old, next] = [before, after].map(({ fields }) => childrenOf(fields, 'spec/rules')) as [string[], string[]];
     const hasHidden = (item: string): boolean => before.fields.has(`${item}/login`);
     return (

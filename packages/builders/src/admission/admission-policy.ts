@@ -38,7 +38,7 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
   /**
    * Matches these operations on resources of an API group; `''` is the core group, `'*'` all.
    *
-   * Resources are lower-case plurals. A singular, or a resource of another group, matches nothing and gets no warning.
+   * Resources are lower-case plurals. A singular, or a resource of another group, matches nothing, and k8sop cannot detect that.
    */
   rule(
     operations: readonly AdmissionOperation[],

@@ -68,7 +68,7 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   /**
    * Matches these operations on resources of an API group; `''` is the core group, `'*'` all.
    *
-   * Resources are lower-case plurals. A singular, or a resource of another group, matches nothing and gets no warning.
+   * Resources are lower-case plurals. A singular, or a resource of another group, matches nothing, and k8sop cannot detect that.
    */
   rule(
     operations: readonly AdmissionOperation[],
