@@ -11,7 +11,7 @@ import type { Kind, KubeObject } from '../kinds/kind.ts';
 import { ClusterManifest } from '../manifest.ts';
 import { checkSelector } from '../check/label-syntax.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
-import { appended, overlay } from '../overlay.ts';
+import { appended } from '../overlay.ts';
 import {
   admissionRule,
   type AdmissionOperation,
@@ -49,7 +49,7 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
     const { matchConstraints } = this.policy;
     const added = admissionRule(operations, apiGroup, resources, options);
     return this.withPolicy({
-      matchConstraints: overlay(matchConstraints ?? {}, {
+      matchConstraints: this.overlay(matchConstraints ?? {}, {
         resourceRules: appended(matchConstraints?.resourceRules, added),
       }),
     });
@@ -62,7 +62,9 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
     const next =
       namespaceSelector === undefined
         ? this
-        : this.withPolicy({ matchConstraints: overlay(this.policy.matchConstraints ?? {}, { namespaceSelector }) });
+        : this.withPolicy({
+            matchConstraints: this.overlay(this.policy.matchConstraints ?? {}, { namespaceSelector }),
+          });
     return next.withLimitChecks(
       selectorLimits(call, selector, namespaceSelector, ({ spec }) => spec?.matchConstraints?.namespaceSelector),
     );

@@ -8,7 +8,7 @@ import { Fluent } from '../fluent.ts';
 import type { V1MutatingWebhook, V1ValidatingWebhook } from '../gen/admissionregistration.k8s.io/v1.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { type SelectorLike, selectorOf } from '../meta/selector.ts';
-import { appended, overlay } from '../overlay.ts';
+import { appended } from '../overlay.ts';
 import { base64 } from '../values/base64.ts';
 import { type DurationLike, seconds } from '../values/duration.ts';
 import {
@@ -50,19 +50,19 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   /** Calls the webhook through a Service. */
   service(name: string, namespace: string, options: WebhookServiceOptions = {}): this {
     const service = { name, namespace, ...optionsOf(options) };
-    return this.with({ clientConfig: overlay(this.state.fields.clientConfig ?? {}, { service }, ['url']) });
+    return this.with({ clientConfig: this.overlay(this.state.fields.clientConfig ?? {}, { service }, ['url']) });
   }
 
   /** Calls the webhook at an `https://` URL. */
   url(url: string | undefined): this {
     if (url === undefined) return this;
-    return this.with({ clientConfig: overlay(this.state.fields.clientConfig ?? {}, { url }, ['service']) });
+    return this.with({ clientConfig: this.overlay(this.state.fields.clientConfig ?? {}, { url }, ['service']) });
   }
 
   /** The CA certificates that verify the webhook, as PEM. @default the API server's trust roots */
   caBundle(pem: string | Uint8Array | undefined): this {
     if (pem === undefined) return this;
-    return this.with({ clientConfig: overlay(this.state.fields.clientConfig ?? {}, { caBundle: base64(pem) }) });
+    return this.with({ clientConfig: this.overlay(this.state.fields.clientConfig ?? {}, { caBundle: base64(pem) }) });
   }
 
   /**

@@ -4,7 +4,7 @@
  * Paths stop at lists and at keys that contain dots; `edit`, `merge` and `patch` reach those.
  */
 
-import { overlay } from '../overlay.ts';
+import type { Overlay } from '../overlay.ts';
 import { ownField, setField } from '../own-field.ts';
 
 type Keys<T> = T extends readonly unknown[] ? never : T extends object ? Extract<keyof T, string> : never;
@@ -40,12 +40,12 @@ export function readAt(source: object, path: readonly string[]): unknown {
 }
 
 /** A copy of `source` with `value` at `path`; everything beside the path is shared. */
-export function withAt<T extends object>(source: T, path: readonly string[], value: unknown): T {
+export function withAt<T extends object>(source: T, path: readonly string[], value: unknown, overlay: Overlay): T {
   const [key, ...rest] = path;
   if (key === undefined) return value as T;
   const child = (source as Bag)[key];
   const inner = typeof child === 'object' && child !== null ? child : {};
-  return overlay(source as Bag, { [key]: withAt(inner, rest, value) }) as T;
+  return overlay(source as Bag, { [key]: withAt(inner, rest, value, overlay) }) as T;
 }
 
 /** Writes `value` at `path` in place, creating objects on the way. */

@@ -4,9 +4,11 @@
  * `earlier` is what the typed calls had set when the edit was recorded, and `typed` is what all of them set. `before` and `after` are
  * the draft on both sides of the edit.
  */
+import { hasMethod } from '../has-method.ts';
 import { isObject } from '../is-object.ts';
 import { isReplaced, overlaid } from '../overlay.ts';
 import { ownField, setField } from '../own-field.ts';
+import { canonical } from '../render/canonical.ts';
 import { sameJson } from '../syntax/same-json.ts';
 
 export interface Versions {
@@ -14,6 +16,20 @@ export interface Versions {
   readonly typed: unknown;
   readonly before: unknown;
   readonly after: unknown;
+}
+
+/** A copy of the parts of `draft` that later calls have set. A copy of the whole draft would double the cost of building it. */
+export function laterParts(earlier: unknown, typed: unknown, draft: unknown): unknown {
+  if (!isObject(typed) || !isObject(draft) || hasMethod<{ toJSON(): unknown }>(draft, 'toJSON'))
+    return canonical(draft);
+  const written = overlaid(earlier, typed);
+  if (written === undefined) return canonical(draft);
+  const parts = {};
+  for (const [key, value] of Object.entries(typed)) {
+    const former = fieldOf(earlier, key);
+    if (written.has(key) || value !== former) setField(parts, key, laterParts(former, value, fieldOf(draft, key)));
+  }
+  return parts;
 }
 
 /** Sets each single value of a later call again, in `after`. It creates no parent. */

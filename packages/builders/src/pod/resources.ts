@@ -1,6 +1,6 @@
 /** Resource requests and limits. */
 import { type GuardedCalls } from '../guard-calls.ts';
-import { appended, overlay } from '../overlay.ts';
+import { appended } from '../overlay.ts';
 import { checkResources } from '../check/resources.ts';
 import type { Report } from '../builder-error.ts';
 import { Fluent } from '../fluent.ts';
@@ -65,13 +65,13 @@ export class Resources extends Fluent<V1ResourceRequirements> {
   /** Request of any resource, such as `ephemeral-storage` or `example.com/gpu`. */
   request<const Q extends string | number>(name: string, amount: Quantity<Q> | number | undefined): this {
     if (amount === undefined) return this;
-    return this.with({ requests: overlay(this.state.fields.requests ?? {}, { [name]: quantityText(amount) }) });
+    return this.with({ requests: this.overlay(this.state.fields.requests ?? {}, { [name]: quantityText(amount) }) });
   }
 
   /** Limit of any resource. Extended resources need request and limit to be equal, or only a limit. */
   limit<const Q extends string | number>(name: string, amount: Quantity<Q> | number | undefined): this {
     if (amount === undefined) return this;
-    return this.with({ limits: overlay(this.state.fields.limits ?? {}, { [name]: quantityText(amount) }) });
+    return this.with({ limits: this.overlay(this.state.fields.limits ?? {}, { [name]: quantityText(amount) }) });
   }
 
   /** Uses a claim that the pod declares, for dynamic resource allocation. */

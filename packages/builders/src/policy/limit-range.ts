@@ -84,7 +84,7 @@ export class LimitRange extends NamespacedManifest<V1LimitRange> {
     const present = items.find((item) => item.type === type);
     const lists = Object.entries(optionsOf(limits)) as [keyof ContainerLimits, Amounts | undefined][];
     const changes = lists.map(
-      ([list, amounts]) => [list, withAmounts(present?.[list], optionsOf(amounts ?? {}))] as const,
+      ([list, amounts]) => [list, withAmounts(this.overlay, present?.[list], optionsOf(amounts ?? {}))] as const,
     );
     if (changes.every(([, amounts]) => amounts === undefined)) return this;
     const item = { type, ...overlay(present ?? {}, Object.fromEntries(changes)) };

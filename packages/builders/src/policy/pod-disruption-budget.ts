@@ -10,7 +10,6 @@ import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
 import type { Percentage } from '../values/percentage.ts';
 import { selectorLimits, selectsAll } from '../limits/selector-limits.ts';
-import { overlay } from '../overlay.ts';
 
 /** A number of pods, or a percentage of them. */
 export type PodCount = number | `${number}%`;
@@ -62,13 +61,13 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
   /** The pods that must stay available, as a number or percentage. Unsets `.maxUnavailable()`. */
   minAvailable<P extends string>(count: PodCount | Percentage<P> | undefined): this {
     if (count === undefined) return this;
-    return this.with({ spec: overlay(this.specFields, { minAvailable: count }, ['maxUnavailable']) });
+    return this.with({ spec: this.overlay(this.specFields, { minAvailable: count }, ['maxUnavailable']) });
   }
 
   /** The pods that may be unavailable, as a number or percentage. Unsets `.minAvailable()`. */
   maxUnavailable<P extends string>(count: PodCount | Percentage<P> | undefined): this {
     if (count === undefined) return this;
-    return this.with({ spec: overlay(this.specFields, { maxUnavailable: count }, ['minAvailable']) });
+    return this.with({ spec: this.overlay(this.specFields, { maxUnavailable: count }, ['minAvailable']) });
   }
 
   /** `'AlwaysAllow'` allows the eviction of unready pods. @default 'IfHealthyBudget' */

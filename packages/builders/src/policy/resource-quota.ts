@@ -43,7 +43,7 @@ export class ResourceQuota extends NamespacedManifest<V1ResourceQuota> {
 
   /** Adds limits by resource, such as `requests.cpu`, `pods` or `count/jobs.batch`. A resource that exists is replaced. */
   hard(amounts: Amounts | undefined): this {
-    return this.withSpec({ hard: withAmounts(this.specFields.hard, optionsOf(amounts ?? {})) });
+    return this.withSpec({ hard: withAmounts(this.overlay, this.specFields.hard, optionsOf(amounts ?? {})) });
   }
 
   /** Counts only the objects in this scope, such as `NotTerminating`. Further calls narrow it. Immutable. */

@@ -6,7 +6,7 @@ import type { V1JobSpec, V1PodFailurePolicyRule } from '../gen/batch/v1.ts';
 import type { V1PodSpec } from '../gen/core/v1.ts';
 import { type GuardedCalls, listOf } from '../guard-calls.ts';
 import type { KubeObject } from '../kinds/kind.ts';
-import { type Optional, overlay } from '../overlay.ts';
+import { type Optional } from '../overlay.ts';
 import { type DurationLike, seconds } from '../values/duration.ts';
 import { PodWorkload } from './pod-workload.ts';
 
@@ -66,7 +66,7 @@ export abstract class JobWorkload<T extends KubeObject, M extends string> extend
 
   protected withJob(change: Optional<V1JobSpec>): this {
     const job = (readAt(this.state.fields, this.jobPath) ?? {}) as Partial<V1JobSpec>;
-    return this.change({ fields: withAt(this.state.fields, this.jobPath, overlay(job, change)) });
+    return this.change({ fields: withAt(this.state.fields, this.jobPath, this.overlay(job, change), this.overlay) });
   }
 
   protected override derive(draft: T): void {
