@@ -102,7 +102,7 @@ export class AdmissionCluster implements AsyncDisposable {
     }
   }
 
-  /** As the pods of k8sop 0.4.0 read it. */
+  /** The configuration as the API server stores it. */
   async installed(kind: string): Promise<unknown> {
     return this.#server.api.get(pathOf(kind, `${this.id}-m`));
   }

@@ -14,5 +14,5 @@ export const dryRunPath = '/guard/dry-run';
 /** Followed by the controller's name, or by the name of a rule's webhook. */
 export const validationPath = '/validate/';
 export const defaultingPath = '/default/';
-/** Starts the address of a rule. Pods of k8sop 0.3.0 respond with 404, whereas they admit every request on an unknown path above. */
+/** Starts the address of a rule. */
 export const rulePath = '/rule/';

@@ -74,7 +74,7 @@ beforeAll(async () => {
     'alone.ts': `${imports}
       export const operator = { run() {}, manifests: async () => manifests(new ConfigMap('deployed')) };`,
     'starts.ts': `${imports}
-      // The way in which k8sop 0.1.0 reports a .run(): a newer tool must still load its modules.
+      // The way in which another copy of k8sop reports a .run().
       const operator = { run() { globalThis[Symbol.for('k8sop.take')](this); return new Promise(() => {}); },
         manifests: async () => manifests(new ConfigMap('started')) };
       await operator.run();`,
