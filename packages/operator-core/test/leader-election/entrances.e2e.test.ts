@@ -146,7 +146,7 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
       await cluster.wipe(0, 1, 2);
       await cluster.group.reinstall(3);
       await cluster.start(0, 1, 2);
-      await cluster.reported(/the majority is lost.* recover/);
+      await cluster.reported(/the majority is lost(?!; bootstrapping)/);
       expect(await cluster.group.record()).toMatchObject({ generation: 1, holdsState: true });
     },
   );
