@@ -130,13 +130,10 @@ export const recoveryCases: readonly RecoveryCase[] = [
     marker: 'volumeClaimTemplate',
     operator: 'stores',
     options: workloads,
-    async scenario(t, declared) {
-      const standard = { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name: 'standard' } };
-      await t.apply({ ...standard, allowVolumeExpansion: true } as KubeObject);
-      await edits('Store', { gigabytes: 1 }, { gigabytes: 2 })(t, declared);
-    },
+    scenario: edits('Store', { gigabytes: 1 }, { gigabytes: 2 }),
   },
   { file: patterns, marker: 'randomUUID', scenario: edits('Database', {}) },
+  { file: patterns, marker: 'PodTemplate()', scenario: edits('Broker', {}, { override: { spec: { hostname: 'a' } } }) },
   {
     file: children,
     marker: 'SecretMissing',

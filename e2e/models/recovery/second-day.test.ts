@@ -299,10 +299,10 @@ const recipes: readonly Recipe[] = [
           await soon(() => dataOf(run, 'registry', 'main')).toEqual({ token: btoa('a') });
         }
       },
-      async 'leaves the copy in a namespace that loses its label'(run) {
+      async 'deletes the copy in a namespace that loses its label'(run) {
         await run.t.apply(new Namespace('main'));
-        await run.passMinutes(6);
-        expect(await dataOf(run, 'registry', 'main')).toBeDefined();
+        await soon(() => dataOf(run, 'registry', 'main')).toBeUndefined();
+        expect(await dataOf(run, 'registry')).toBeDefined();
       },
     },
   },
@@ -312,19 +312,33 @@ const recipes: readonly Recipe[] = [
     kind: 'Database',
     firstDay: (run) => run.put(),
     behaviours: {
-      async 'reports a deleted Secret, and adopts the one that a user creates'(run) {
+      async 'reports a deleted Secret while its claims exist, and uses the one that a user creates'(run) {
+        await run.t.apply(new PersistentVolumeClaim('data-main-0', '1Gi').label('app', 'main'));
         await run.delete(Secret, 'main-auth');
+        await run.passMinutes(6, 2);
         await soon(run.events).toContain('main-auth is missing');
-        await run.t.apply(new Secret('main-auth').data('pasword', 'known'));
-        await run.passMinutes(2);
         const { data } = await run.t.apply(new Secret('main-auth').data('password', 'known'));
         await run.passMinutes(2);
-        expect(await run.t.until(Secret, 'main-auth', ({ immutable }) => immutable)).toMatchObject({ data });
+        expect(await dataOf(run, 'main-auth')).toEqual(data);
       },
-      async 'generates a new password for a recreated object'(run) {
-        const before = await dataOf(run, 'main-auth');
+      async 'keeps the password for a recreated object'(run) {
+        const { data } = await run.t.until(Secret, 'main-auth');
         await run.recreate();
-        expect((await run.t.until(Secret, 'main-auth')).data).not.toEqual(before);
+        expect(await dataOf(run, 'main-auth')).toEqual(data);
+      },
+    },
+  },
+  {
+    page: patterns,
+    marker: 'PodTemplate()',
+    kind: 'Broker',
+    firstDay: (run) => run.put({ override: { spec: { priorityClassName: 'high' } } }),
+    behaviours: {
+      async 'removes the fields of an override that is removed'(run) {
+        const priority = async () => (await run.t.until(StatefulSet, 'main')).spec?.template.spec?.priorityClassName;
+        expect(await priority()).toBe('high');
+        await run.put({ override: undefined });
+        await soon(priority).toBeUndefined();
       },
     },
   },

@@ -7,8 +7,8 @@
 export type LogFields = Readonly<Record<string, unknown>>;
 
 /**
- * A structured logger: a constant message, and fields for what varies. `pinoLogger` adapts pino to it. A logger of your own gets the
- * original error in `err`, which may hold credentials: pass it through `redactError`.
+ * A structured logger: a constant message, and fields for what varies. `pinoLogger` adapts pino to it. An operator passes each error
+ * through `redactError` before its logger gets it.
  */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;

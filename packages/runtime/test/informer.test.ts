@@ -419,9 +419,10 @@ describe('informer', () => {
     const { informer } = informers.acquire({ kind: configMapKind, namespaces: ['default'] });
     await informer.waitForSync({ signal });
     expect(informer.metadataOnly).toBe(true);
-    expect(informer.list().map((object) => [object.kind, object.metadata.name, object.data])).toEqual([
+    expect(informer.list().map((object) => [object.kind, object.metadata.name, { ...object }.data])).toEqual([
       ['ConfigMap', 'a', undefined],
     ]);
+    expect(() => informer.list()[0]?.data).toThrow('metadataOnly: false');
   });
 });
 

@@ -82,47 +82,6 @@ describe('an author error', () => {
     expect(running.log.lines.filter(({ msg }) => msg === 'reconcile failed')).toEqual([]);
   });
 
-  it('a promise that was not awaited: the write after the reconcile is logged once', async () => {
-    await cluster.create(paths.crds, WebApp.crd().toJSON());
-    const kept = new Tally<Ctx>();
-    const handler = async (ctx: Ctx): Promise<Action> => {
-      await ctx.event('Seen', 'in time');
-      kept.add(ctx);
-      return Action.awaitChange();
-    };
-    await using running = await RunningOperator.start(cluster, webApps(handler).owns(ConfigMap));
-    await cluster.create(paths.webapps, webApp('a'));
-    const [ctx] = (await kept.atLeast(1)) as [Ctx];
-    await new Promise(setImmediate); // the reconcile has returned
-    const advice = 'a reconcile wrote after it had returned; await every call of ctx';
-    await ctx.apply(new ConfigMap('late').data('a', 'b'));
-    await ctx.setStatus({ note: 'late' });
-    expect(running.log.lines.filter(({ msg }) => msg === advice)).toHaveLength(1);
-    expect(await cluster.get(`${paths.configmaps}/late`)).toBeDefined();
-  });
-
-  it.each([
-    { second: 'omits what the first one stated', data: { b: '2' }, advice: 1 },
-    { second: 'states all of it, with another value', data: { a: '2' }, advice: 0 },
-  ])(
-    'an object applied twice in one reconcile, where the second apply $second: warned $advice times',
-    async (given) => {
-      await cluster.create(paths.crds, WebApp.crd().toJSON());
-      const runs = new Tally<string>();
-      const operator = webApps(async (ctx) => {
-        await ctx.apply(ConfigMap.manifest('shared', { data: { a: '1' } }));
-        await ctx.apply(ConfigMap.manifest('shared', { data: given.data }));
-        runs.add(ctx.name);
-        return Action.awaitChange();
-      }).owns(ConfigMap);
-      await using running = await RunningOperator.start(cluster, operator);
-      await cluster.create(paths.webapps, webApp('a'));
-      await runs.atLeast(1);
-      const told = running.log.lines.filter(({ msg }) => msg.startsWith('a reconcile applied an object twice'));
-      expect(told).toHaveLength(given.advice);
-    },
-  );
-
   it('a map function that throws or returns an invalid key: readiness fails until it works again', async () => {
     await cluster.create(paths.crds, WebApp.crd().toJSON());
     const runs = new Tally<string>();

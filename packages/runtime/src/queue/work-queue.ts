@@ -80,7 +80,7 @@ export interface RequeueOptions {
 /** What a reconcile asks of the queue. */
 export type QueueOutcome =
   | { readonly type: 'settled' } // nothing more to do until the next event
-  | { readonly type: 'failed' } // retry after the backoff
+  | { readonly type: 'failed'; readonly trigger?: Trigger } // retry after the backoff
   | ({ readonly type: 'again'; readonly afterMs: number; readonly trigger: Trigger } & RequeueOptions);
 
 /** Counters a metrics registry reads; called synchronously, must not throw. */
@@ -396,7 +396,7 @@ export class WorkQueue {
         if (entry.request !== undefined) {
           entry.request.readyAtMs = Math.max(entry.request.readyAtMs, eventReadyAtMs(entry.backoff, nowMs));
         }
-        this.#requestWhileIdle(entry, entry.backoff.deadlineMs, { reason: 'retry' }, 0);
+        this.#requestWhileIdle(entry, entry.backoff.deadlineMs, outcome.trigger ?? { reason: 'retry' }, 0);
         return;
     }
   }

@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { RuntimeError } from '../errors.ts';
 import { redactError } from './redact-error.ts';
 import { redactFields } from './redact-fields.ts';
 
@@ -42,14 +43,21 @@ describe('the message of a redacted error', () => {
 });
 
 describe('a redacted error', () => {
-  it('keeps scalars, details and the scalars of a plain cause, and names the rest', () => {
-    const kept = { code: 7, details: { ids: [1] } };
+  it('keeps scalars and the scalars of a plain cause, and names the rest', () => {
+    const kept = { code: 7 };
     const error = failure({ ...kept, config, sql: 'hunter2', cause: { status: 409, config } });
     expect(JSON.parse(JSON.stringify(redactError(error)))).toEqual({
       ...kept,
       cause: { status: 409, omitted: 'config' },
       omitted: 'config, sql',
     });
+  });
+
+  it("keeps details and problems only in k8sop's own errors", () => {
+    const details = [{ value: 'eu-west' }];
+    const own = redactError(new RuntimeError('OPTION_INVALID', 'no zone fits', { details }));
+    expect({ ...own }).toMatchObject({ details });
+    expect({ ...redactError(failure({ details, problems: details })) }).toEqual({ omitted: 'details, problems' });
   });
 
   it('keeps its class, its private state and access to omitted fields', () => {
@@ -84,7 +92,7 @@ describe('a redacted error', () => {
       (inner) => new Error('failed', { cause: { inner } }),
       (inner) => new AggregateError([inner]),
       (inner) => failure({ inner }),
-      (inner) => failure({ details: { attempts: [inner] } }),
+      (inner) => new RuntimeError('OPTION_INVALID', 'failed', { details: { attempts: [inner] } }),
       (inner) => redactError(inner),
     );
     await fc.assert(

@@ -10,13 +10,13 @@ it('does not walk the circular fields of a value with toJSON, however often it i
   const applied = new AppliedManifests();
   for (const name of ['a', 'a', 'b', 'c', 'd', 'e', 'e']) {
     const manifest = manifestOf(name, row);
-    expect(applied.add(name, manifest)).toBe(false);
+    expect(() => applied.add(name, manifest)).not.toThrow();
     applied.onStored(name, manifest);
   }
 });
 
-it('reports an omitted key beside a key that is called toJSON', () => {
+it('rejects an omitted key beside a key that is called toJSON', () => {
   const applied = new AppliedManifests();
   applied.add('a', manifestOf('a', { toJSON: 'x', other: 'y' }));
-  expect(applied.add('a', manifestOf('a', { toJSON: 'x' }))).toBe(true);
+  expect(() => applied.add('a', manifestOf('a', { toJSON: 'x' }))).toThrow('is applied twice');
 });

@@ -31,16 +31,27 @@ async function survivors(record: (object: ReturnType<typeof configMap>) => void)
   return references.filter((reference) => reference.deref() !== undefined).length;
 }
 
-it.each(['onStored', 'onFailed'] as const)('holds a bounded amount of manifests after %s', async (end) => {
-  const applied = new AppliedManifests();
-  const count = await survivors((object) => {
+/** How many manifests `applied` holds after each apply has ended with `end`. */
+function heldAfter(applied: AppliedManifests, end: 'onStored' | 'onFailed'): Promise<number> {
+  return survivors((object) => {
     applied.add(qualifiedName(object), object);
     applied[end](qualifiedName(object), object);
   });
-  expect(count).toBe(7);
-  expect(applied.has(configMap('c-29'))).toBe(true);
+}
+
+it('holds a bounded amount of stored manifests, and the fields of all', async () => {
+  const applied = new AppliedManifests();
+  expect(await heldAfter(applied, 'onStored')).toBe(7);
   const emptied = configMap('c-29', {});
-  expect(applied.add(qualifiedName(emptied), emptied)).toBe(end === 'onStored');
+  expect(() => applied.add(qualifiedName(emptied), emptied)).toThrow('is applied twice');
+});
+
+it('holds only the name of a manifest whose apply has failed', async () => {
+  const applied = new AppliedManifests();
+  expect(await heldAfter(applied, 'onFailed')).toBe(0);
+  const emptied = configMap('c-29', {});
+  expect(applied.has(emptied)).toBe(true);
+  expect(() => applied.add(qualifiedName(emptied), emptied)).not.toThrow();
 });
 
 it('holds a bounded amount of results, and the original of each copy that the handler holds', async () => {

@@ -4,7 +4,7 @@ import type { SharedInformers } from '../../cache/shared-informers.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { parseLabelSelector } from '../../object/label-selector.ts';
-import { keyOf, keyTextOf, objectId } from '../../object/object-key.ts';
+import { keyTextOf, objectId } from '../../object/object-key.ts';
 import { isKept } from '../../object/owner-ref.ts';
 import { isSameKind, kindId, type ResourceKind } from '../../object/resource-kind.ts';
 import { isEventOf } from '../../queue/trigger.ts';
@@ -13,12 +13,13 @@ import type { ControllerSpec } from '../contract/controller-spec.ts';
 import { inventoryPrefix } from '../ownership/inventory.ts';
 import type { ReconcileFacts } from '../reconcile-state/reconcile-facts.ts';
 import type { Advice } from './advice.ts';
+import { cronJobNameProblem } from './cron-job-name.ts';
 import { mayDelete } from './delete-permission.ts';
 
 export interface ApplyAdvicePorts {
   readonly spec: ControllerSpec;
   readonly client: Pick<KubeClient, 'create'>;
-  readonly informers: Pick<SharedInformers, 'locate'>;
+  readonly informers: Pick<SharedInformers, 'locate' | 'all'>;
   readonly advice: Advice;
   /** By child, the `specIdOf` the owner that has pruned it. */
   readonly pruned: BoundedMap<string | undefined>;
@@ -90,19 +91,14 @@ function warnOfCopiedInventory({ advice }: ApplyAdvicePorts, { desired }: Applie
   advice.give('K8SOP_COPIED_INVENTORY', message, desired);
 }
 
-/** A CronJob identifies its Jobs by the name of their owner, and deletes finished ones, all but the last. */
+/** Both objects exist already, so the apply has passed. */
 function warnOfCronJobName(
-  { spec, informers, advice }: ApplyAdvicePorts,
+  { informers, advice }: ApplyAdvicePorts,
   { owner }: Reconcile,
-  { kind }: AppliedChild,
+  { desired }: AppliedChild,
 ): void {
-  if (kind.kind !== 'Job') return;
-  const cronJobs = spec.owns.find((owned) => owned.kind.kind === 'CronJob')?.kind;
-  if (cronJobs === undefined) return;
-  const key = keyOf(owner);
-  if (informers.locate(cronJobs as ResourceKind, key)?.get(key) === undefined) return;
-  const message = `Kubernetes deletes Jobs whose owner has the name of a CronJob, as if they were its own; give the CronJob a different name from its ${spec.kind.kind}`;
-  advice.give('K8SOP_CRONJOB_NAME', message, cronJobs);
+  const problem = cronJobNameProblem(informers, owner, desired);
+  if (problem !== undefined) advice.give('K8SOP_CRONJOB_NAME', problem, { apiVersion: 'batch/v1', kind: 'CronJob' });
 }
 
 async function reportTakeover({ ctx, owner }: Reconcile, { object, takeover }: AppliedChild): Promise<void> {

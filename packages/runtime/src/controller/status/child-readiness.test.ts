@@ -187,3 +187,19 @@ it('evaluates each child separately as the callback of map', () => {
     'False',
   ]);
 });
+
+const denied = { type: 'ReplicaFailure', status: 'True', reason: 'FailedCreate', message: 'exceeded quota: pods' };
+
+it.each([
+  [{ availableReplicas: 1, conditions: [denied] }, 'False', 'FailedCreate', 'exceeded quota: pods'],
+  [
+    { availableReplicas: 1, conditions: [denied, deadline] },
+    'False',
+    'ProgressDeadlineExceeded',
+    'timed out exceeded quota',
+  ],
+  [{ conditions: [denied] }, 'True', 'RolledOut', 'Deployment web'],
+])('reports a ReplicaFailure only while the workload lacks pods: %j', (fields, status, reason, message) => {
+  const condition = Condition.readyAs(child('Deployment', { replicas: 3 }, { ...deployed, ...fields }));
+  expect(condition).toMatchObject({ status, reason, message: expect.stringContaining(message) });
+});

@@ -1,5 +1,4 @@
-/** Wraps an author's admission handler. */
-import { runInAdmission } from '@k8sop/runtime/internal';
+/** Wraps an author's validator, so that `false` denies. */
 
 type AdmissionHandler = (request: unknown) => unknown;
 
@@ -10,16 +9,10 @@ const denial = {
 };
 
 /** Anything but a function is returned as it is, for the caller's own check. */
-export function asHandler(fn: unknown): unknown {
-  if (typeof fn !== 'function') return fn;
-  return (request: unknown) => runInAdmission(() => (fn as AdmissionHandler)(request));
-}
-
 export function asValidator(fn: unknown): unknown {
-  const handler = asHandler(fn);
-  if (typeof handler !== 'function') return handler;
+  if (typeof fn !== 'function') return fn;
   return async (request: unknown) => {
-    const result = await (handler as AdmissionHandler)(request);
+    const result = await (fn as AdmissionHandler)(request);
     return result === false ? denial : result;
   };
 }

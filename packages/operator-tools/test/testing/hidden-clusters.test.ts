@@ -1,0 +1,76 @@
+/** An operator under test reaches only the test's cluster. A second embedded server stands in for the developer's. */
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { startApiServer } from '@k8sop/apiserver';
+import { Namespace } from '@k8sop/builders/kinds';
+import { WebApp, webApps } from '@k8sop/operator-core/test-support';
+import { planUpdate } from '@k8sop/operator-tools/testing';
+import { type HandlerContext, HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
+import { afterAll, beforeEach, expect, it, vi } from 'vitest';
+import { testOperator } from '../test-operator.ts';
+
+const developers = await startApiServer();
+const directory = await mkdtemp(join(tmpdir(), 'k8sop-hidden-'));
+const kubeconfig = join(directory, 'kubeconfig');
+await writeFile(kubeconfig, developers.kubeconfig());
+const shop = WebApp.manifest('shop', { spec: { image: 'shop:1', replicas: 1 } });
+
+beforeEach(() => void vi.stubEnv('KUBECONFIG', kubeconfig));
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await developers.stop();
+  await rm(directory, { recursive: true });
+});
+
+/** Creates a namespace with the credentials of `file`, as another library would. */
+async function createNamespace(file: string, signal: AbortSignal): Promise<void> {
+  await using client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: file }) });
+  await client.create(Namespace, Namespace.manifest('created', {}), { signal, retry: false });
+}
+
+/** A test in which `step` has run in a reconcile, with its error, if any. */
+async function reconciled(step: (ctx: HandlerContext<typeof WebApp>) => Promise<unknown>) {
+  const ended = Promise.withResolvers<unknown>();
+  const t = await testOperator(
+    webApps(async (ctx) =>
+      ended.resolve(
+        await step(ctx).then(
+          () => undefined,
+          (error: unknown) => error,
+        ),
+      ),
+    ),
+  );
+  await t.apply(shop);
+  return { ...t, error: await ended.promise };
+}
+
+it('makes KUBECONFIG unreadable until the test ends', async () => {
+  {
+    await using t = await reconciled(() => readFile(process.env['KUBECONFIG'] ?? ''));
+    expect(String(t.error)).toContain('use ctx.client.kubeconfig()');
+  }
+  expect(process.env['KUBECONFIG']).toBe(kubeconfig);
+});
+
+it("rejects a handler's connection to a server of that kubeconfig, and not the test's own", async () => {
+  await using t = await reconciled(({ signal }) => createNamespace(kubeconfig, signal));
+  expect(String(t.error)).toContain('an operator under test may not connect');
+  await expect(createNamespace(kubeconfig, new AbortController().signal)).resolves.toBeUndefined();
+});
+
+it("gives a handler the test's cluster through ctx.client.kubeconfig()", async () => {
+  await using t = await reconciled(async ({ client, signal }) => {
+    const own = join(directory, 'own');
+    await writeFile(own, await client.kubeconfig({ signal }));
+    await createNamespace(own, signal);
+  });
+  expect(await t.get(Namespace, 'created')).toBeDefined();
+});
+
+it('blocks ctx.client.kubeconfig() in a plan, whose result is then unknown', async () => {
+  await using t = await reconciled(async () => {});
+  const loading = webApps(async ({ client, signal }) => void (await client.kubeconfig({ signal }).catch(() => {})));
+  expect(await planUpdate(loading, { from: t })).toMatchObject({ unknown: true });
+});

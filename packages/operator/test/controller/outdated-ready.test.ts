@@ -1,0 +1,74 @@
+/** `Ready` does not claim a generation whose reconcile has not confirmed it. */
+import { ConfigMap } from '@k8sop/builders';
+import { Condition, Conditions, customResource, type HandlerContext, Operator, Type } from '@k8sop/operator';
+import type { OperatorTest } from '@k8sop/operator/testing';
+import { describe, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
+
+const App = customResource({
+  group: 'example.com',
+  version: 'v1',
+  kind: 'App',
+  spec: Type.Object({ size: Type.Integer() }),
+  status: Type.Object({ url: Type.Optional(Type.String()), conditions: Type.Optional(Conditions()) }),
+});
+type Ctx = HandlerContext<typeof App>;
+
+/** The `Ready` condition after a change of the spec, and two retries. */
+async function readyAfter(t: OperatorTest, size: number) {
+  await t.apply(App.manifest('shop', { spec: { size } }));
+  await t.idle();
+  for (const _ of [1, 2]) await t.advance('10s');
+  await t.idle();
+  return (await t.get(App, 'shop'))?.status?.conditions?.find(({ type }) => type === 'Ready');
+}
+
+describe('while reconciles fail', () => {
+  const ofChildren = async (ctx: Ctx) => Condition.readyAs(await ctx.apply(new ConfigMap(ctx.name)));
+  const failingIf = (fails: (ctx: Ctx) => boolean, ready: (ctx: Ctx) => Promise<Condition>) =>
+    Operator.for(App)
+      .owns(ConfigMap)
+      .reconcile(async (ctx) => {
+        if (fails(ctx)) throw new Error('the size is not available');
+        await ctx.setCondition(await ready(ctx));
+      });
+  const isTooLarge = (ctx: Ctx) => ctx.resource.spec.size > 1;
+
+  it('the verdict of readyAs on an earlier generation is withdrawn, until the spec is corrected', async () => {
+    await using t = await testOperator(failingIf(isTooLarge, ofChildren));
+    await readyAfter(t, 1);
+    expect(await readyAfter(t, 2)).toMatchObject({
+      status: 'Unknown',
+      reason: 'ReconcileFailed',
+      observedGeneration: 2,
+    });
+    expect(await readyAfter(t, 0)).toMatchObject({ status: 'True', observedGeneration: 3 });
+  });
+
+  it('a Ready that the handler has worded stays', async () => {
+    await using t = await testOperator(failingIf(isTooLarge, async () => Condition.ready(true, 'Restored')));
+    await readyAfter(t, 1);
+    expect(await readyAfter(t, 2)).toMatchObject({ status: 'True', observedGeneration: 1 });
+  });
+
+  it('the verdict on the same generation stays', async () => {
+    let failures = 0;
+    const isReady = (ctx: Ctx) => ctx.resource.status !== undefined && ++failures > 0;
+    await using t = await testOperator(failingIf(isReady, ofChildren).requeueAfter('1s'));
+    await readyAfter(t, 1);
+    expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
+    expect(failures).toBeGreaterThan(1);
+  });
+});
+
+it.each([
+  ['a spread status confirms no condition', (ctx: Ctx) => ({ ...ctx.resource.status, url: 'b' }), 1],
+  ['an equal condition is confirmed', () => ({ conditions: [Condition.ready(true, 'Deployed')] }), 2],
+])('%s for a new generation', async (_, statusOf, observedGeneration) => {
+  const operator = Operator.for(App).reconcile((ctx) =>
+    ctx.resource.spec.size === 1 ? ctx.setCondition(Condition.ready(true, 'Deployed')) : ctx.setStatus(statusOf(ctx)),
+  );
+  await using t = await testOperator(operator);
+  await readyAfter(t, 1);
+  expect(await readyAfter(t, 2)).toMatchObject({ status: 'True', observedGeneration });
+});

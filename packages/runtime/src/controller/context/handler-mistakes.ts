@@ -1,0 +1,69 @@
+/** Uses of `ctx` that would not do what they seem to. Each function throws the RuntimeError `OPTION_INVALID`, with the way out. Pure. */
+import { RuntimeError } from '../../errors.ts';
+import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
+import { refersToKind } from '../../object/owner-ref.ts';
+import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import { isPatched, patchedFields } from '../../write/merge-patch.ts';
+import { type Action, done } from '../contract/action.ts';
+import type { ListOptions } from '../contract/context.ts';
+import { type ControllerSpec, declaresWrites } from '../contract/controller-spec.ts';
+import { includesKind, isKindsIn, type KindsIn } from '../contract/kinds-in.ts';
+
+export function assertDeclared(spec: ControllerSpec, kind: ResourceKind): void {
+  if (isSameKind(spec.kind, kind) || declaresWrites(spec, kind)) return;
+  const fix = `add .owns(${kind.kind}), or .uses(${kind.kind}, ['get', 'create', 'patch']) to leave it unwatched`;
+  throw new RuntimeError('OPTION_INVALID', `ctx.apply(): the operator has not declared the kind ${kind.kind}; ${fix}`);
+}
+
+/** It throws whatever the prune has deleted, so that the first test shows the wrong order. */
+export function assertNotPruned(pruned: readonly (ResourceKind | KindsIn)[], child: KubeObject): void {
+  if (!pruned.some((one) => (isKindsIn(one) ? includesKind([one], child) : refersToKind(one, child)))) return;
+  const problem = `${child.kind} ${child.metadata.name} is applied after a ctx.prune of its kind`;
+  throw new RuntimeError('OPTION_INVALID', `ctx.apply(): ${problem}; call ctx.prune after the last apply`);
+}
+
+/** A live read takes a missing `namespace` for all namespaces. That is what a call without the option means, if its owner has none. */
+export function assertListNamespace(kind: ResourceKind, options: ListOptions, namespace: string | undefined): void {
+  const isMissing =
+    'namespace' in options && namespace === undefined && options.allNamespaces !== true && options.owned !== true;
+  if (!kind.namespaced || (namespace !== '' && !isMissing)) return;
+  const problem = `the namespace for a list of ${kind.kind} is ${isMissing ? 'undefined' : 'empty'}`;
+  const fix = 'to list nothing, skip the call; to list all, pass { allNamespaces: true } in its place';
+  throw new RuntimeError('OPTION_INVALID', `ctx.list(): ${problem}; ${fix}`);
+}
+
+/**
+ * The API server ignores the status in a patch of the object, and all else in a patch of the status. A field that only repeats its value in
+ * `read`, as in a spread status or a precondition, asks for no change.
+ */
+export function assertNotIgnored(
+  patch: object,
+  subresource: string | undefined,
+  { read, patched }: { readonly read: KubeObject; readonly patched: KubeObject },
+): void {
+  const ignored = patchedFields(patch as JsonObject).find(
+    (field) =>
+      (field.path[0] === 'status') !== (subresource === 'status') &&
+      !isPatched(asJson(patched), field) &&
+      !isPatched(asJson(read), field),
+  );
+  if (ignored === undefined) return;
+  const fix = "patch the status with { subresource: 'status' }, and the other fields without it";
+  throw new RuntimeError('OPTION_INVALID', `ctx.patch(): the API server ignored ${ignored.path.join('.')}; ${fix}`);
+}
+
+/** A cleanup that ends with `action` may have meant to wait. `hasFutureTime`: it has passed such a time to `ctx.requeueAt`. */
+export function assertCleanupResult(
+  action: Action | void,
+  { hasFutureTime }: { readonly hasFutureTime: boolean },
+): void {
+  if (action?.type === 'awaitChange' && action !== done) {
+    const fix = "to finish, return nothing; to wait, return Action.requeue('1m'), which a change also ends";
+    throw new RuntimeError('OPTION_INVALID', `.onDelete(): Action.awaitChange() may mean "done" or "wait"; ${fix}`);
+  }
+  if (action === undefined && hasFutureTime) {
+    const problem = 'the handler called ctx.requeueAt() and returned nothing, which would delete the object';
+    const fix = 'to wait, write return ctx.requeueAt(time); to finish, return ctx.done()';
+    throw new RuntimeError('OPTION_INVALID', `.onDelete(): ${problem}; ${fix}`);
+  }
+}
