@@ -24,9 +24,7 @@ export async function explainRejection<T extends KubeObject>({
     seen === undefined ? isCovered : request.subresource !== undefined || applyEntry(seen, request) !== undefined;
   const live = isKnown
     ? seen
-    : await readCurrent(client, { kind, key: keyOf(desired), signal, isWatched: isCovered, isOptional: true }).catch(
-        () => seen,
-      );
+    : await readCurrent(client, { kind, key: keyOf(desired), signal, isWatched: isCovered }).catch(() => seen);
   if (live === undefined) return error;
   const rejected = (error.details.causes ?? []).map(({ field = '' }) => withoutIndexes(field));
   const hints = [...fieldsToSet({ request, attempt }, live, rejected), ...managersBeside(request, live, rejected)];

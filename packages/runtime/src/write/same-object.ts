@@ -18,17 +18,15 @@ interface ObjectAddress<T extends KubeObject> {
   readonly signal: AbortSignal;
   /** An operator that watches a kind has permission to `list` it, but perhaps not to `get` it. */
   readonly isWatched: boolean;
-  /** Whether the caller continues if the read is forbidden. */
-  readonly isOptional?: boolean;
 }
 
 /** Reads an object from the API server, with whichever of `get` and `list` is permitted. */
 export async function readCurrent<T extends KubeObject>(
   client: Pick<KubeClient, 'get' | 'listPage'>,
-  { kind, key, signal, isWatched, isOptional = false }: ObjectAddress<T>,
+  { kind, key, signal, isWatched }: ObjectAddress<T>,
 ): Promise<T | undefined> {
   const read = (lists: boolean): Promise<T | undefined> =>
-    lists ? readListed(client, kind, key, signal) : client.get(kind, key, { signal, isOptional });
+    lists ? readListed(client, kind, key, signal) : client.get(kind, key, { signal });
   try {
     return await read(isWatched);
   } catch (error) {
