@@ -48,7 +48,7 @@ async function reconciled(step: (ctx: HandlerContext<typeof WebApp>) => Promise<
 
 it('makes KUBECONFIG unreadable until the test ends', async () => {
   {
-    await using t = await reconciled(() => readFile(process.env['KUBECONFIG'] ?? ''));
+    await using t = await reconciled(() => readFile(String(process.env['KUBECONFIG'])));
     expect(String(t.error)).toContain('use ctx.client.kubeconfig()');
   }
   expect(process.env['KUBECONFIG']).toBe(kubeconfig);

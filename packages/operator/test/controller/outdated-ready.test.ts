@@ -2,7 +2,7 @@
 import { ConfigMap } from '@k8sop/builders';
 import { Condition, Conditions, customResource, type HandlerContext, Operator, Type } from '@k8sop/operator';
 import type { OperatorTest } from '@k8sop/operator/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { testOperator } from '../test-operator.ts';
 
 const App = customResource({
@@ -52,12 +52,11 @@ describe('while reconciles fail', () => {
   });
 
   it('the verdict on the same generation stays', async () => {
-    let failures = 0;
-    const isReady = (ctx: Ctx) => ctx.resource.status !== undefined && ++failures > 0;
-    await using t = await testOperator(failingIf(isReady, ofChildren).requeueAfter('1s'));
+    let runs = 0;
+    await using t = await testOperator(failingIf(() => ++runs > 1, ofChildren).requeueAfter('1s'));
     await readyAfter(t, 1);
     expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
-    expect(failures).toBeGreaterThan(1);
+    expect(runs).toBeGreaterThan(2);
   });
 });
 
@@ -65,9 +64,9 @@ it.each([
   ['a spread status confirms no condition', (ctx: Ctx) => ({ ...ctx.resource.status, url: 'b' }), 1],
   ['an equal condition is confirmed', () => ({ conditions: [Condition.ready(true, 'Deployed')] }), 2],
 ])('%s for a new generation', async (_, statusOf, observedGeneration) => {
-  const operator = Operator.for(App).reconcile((ctx) =>
-    ctx.resource.spec.size === 1 ? ctx.setCondition(Condition.ready(true, 'Deployed')) : ctx.setStatus(statusOf(ctx)),
-  );
+  const deploy = (ctx: Ctx) => ctx.setCondition(Condition.ready(true, 'Deployed'));
+  const reconcile = vi.fn<typeof deploy>((ctx) => ctx.setStatus(statusOf(ctx))).mockImplementationOnce(deploy);
+  const operator = Operator.for(App).reconcile(reconcile);
   await using t = await testOperator(operator);
   await readyAfter(t, 1);
   expect(await readyAfter(t, 2)).toMatchObject({ status: 'True', observedGeneration });

@@ -56,8 +56,10 @@ describe('a redacted error', () => {
   it("keeps details and problems only in k8sop's own errors", () => {
     const details = [{ value: 'eu-west' }];
     const own = redactError(new RuntimeError('OPTION_INVALID', 'no zone fits', { details }));
-    expect({ ...own }).toMatchObject({ details });
-    expect({ ...redactError(failure({ details, problems: details })) }).toEqual({ omitted: 'details, problems' });
+    expect(JSON.parse(JSON.stringify(own))).toMatchObject({ details });
+    expect(JSON.stringify(redactError(failure({ details, problems: details })))).toBe(
+      '{"omitted":"details, problems"}',
+    );
   });
 
   it('keeps its class, its private state and access to omitted fields', () => {
