@@ -24,8 +24,8 @@ const reconciling = Operator.for(Store)
     const set = new StatefulSet(`${name}-db`).serviceName(name).container(container).toJSON();
     await ctx.apply({ ...set, spec: { ...set.spec, volumeClaimTemplates: [claim] } });
     await ctx.apply(new Deployment(name).container(container));
-    await ctx.apply(new Job(name).container(container));
-    await ctx.apply(new CronJob(name).schedule('0 0 29 2 *').container(container));
+    await ctx.apply(new Job(`${name}-migrate`).container(container));
+    await ctx.apply(new CronJob(`${name}-backup`).schedule('0 0 29 2 *').container(container));
     await ctx.apply(new Service(name).port(80, 80).selector({ app: name }));
     await ctx.apply(new ConfigMap(name).data('open', 'true'));
     await ctx.setCondition(Condition.ready(true, 'Applied'));

@@ -10,14 +10,18 @@ const prune = (ctx: Ctx) => ctx.prune(ConfigMap);
 const deleteFirst = (ctx: Ctx) => ctx.delete(ConfigMap, 'p0');
 const deleteAny = (ctx: Ctx) => ctx.delete(ConfigMap, 'p0', { owned: false });
 
+async function deleteAll(ctx: Ctx): Promise<void> {
+  for (const page of ctx.resource.spec.pages) await ctx.delete(ConfigMap, page);
+}
+
 async function followSwitch(ctx: Ctx): Promise<void> {
   const isOn = (await ctx.get(ServiceAccount, 'switch'))?.metadata.labels?.['on'] === 'yes';
   await (isOn ? applyPages(ctx) : prune(ctx));
 }
 
 it.for([
-  { mistake: 'prunes before it applies', calls: [prune, applyPages], pages: 1 },
-  { mistake: 'prunes more children than a reconcile has triggers', calls: [prune, applyPages], pages: 18 },
+  { mistake: 'deletes before it applies', calls: [deleteFirst, applyPages], pages: 1 },
+  { mistake: 'deletes more children than a reconcile has triggers', calls: [deleteAll, applyPages], pages: 18 },
   { mistake: 'deletes what it has applied', calls: [applyPages, deleteFirst], pages: 1 },
 ])('backs off and warns when a handler $mistake', async ({ calls, pages }) => {
   const log = new CapturedLog();
