@@ -60,19 +60,16 @@ const disk = (fields: object) => ({ storage: { type: 'disk', ...fields } });
 
 it.each<[string, object, object, number]>([
   ['set later', {}, { zone: 'a' }, 200],
-  ['removed', { zone: 'a' }, { zone: null }, 422],
+  ['removed', { zone: 'a' }, {}, 422],
   ['replaced by null', { owner: 'a' }, { owner: null }, 422],
-  ['removed from a member of a union', disk({ class: 'a' }), disk({ class: null }), 422],
-  ['removed with its member of a union', disk({ class: 'a' }), { storage: { type: 'bucket', class: null } }, 422],
+  ['removed from a member of a union', disk({ class: 'a' }), disk({}), 422],
+  ['removed with its member of a union', disk({ class: 'a' }), { storage: { type: 'bucket' } }, 422],
   ['absent while the member changes', disk({}), { storage: { type: 'bucket' } }, 200],
-])('responds to an immutable value that is %s', async (title, spec, change, status) => {
+])('responds to an immutable value that is %s', async (title, spec, changed, status) => {
   const name = title.replaceAll(' ', '-');
   const stored = `/apis/${group}/v1/namespaces/default/probes`;
   const { metadata } = await api.create(stored, Probe.manifest(name, { spec }));
-  const changed = JSON.stringify({ ...spec, ...change }, (key, value) =>
-    key === 'owner' ? value : (value ?? undefined),
-  );
-  const object = { ...Probe.manifest(name, { spec: JSON.parse(changed) }), metadata };
+  const object = { ...Probe.manifest(name, { spec: changed }), metadata };
   expect((await api.send('PUT', `${stored}/${name}`, object)).status).toBe(status);
 });
 

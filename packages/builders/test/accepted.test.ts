@@ -15,7 +15,6 @@ import {
   ServiceAccount,
   StatefulSet,
   ValidatingWebhookConfiguration,
-  Volume,
   Webhook,
 } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';

@@ -114,18 +114,23 @@ function lostEffects(steps: readonly Step[], object: object): readonly string[] 
 
 const built = (steps: readonly Step[]): Web => steps.reduce((builder, { apply }) => apply(builder), start);
 
+function outcomeOf(steps: readonly Step[]): { readonly isRejected: boolean; readonly lost: readonly string[] } {
+  const builder = built(steps);
+  const isRejected = codesOf(builder).includes('CONFLICT');
+  return { isRejected, lost: isRejected ? [] : lostEffects(steps, builder.unchecked()) };
+}
+
 describe('for any chain of typed calls and edits', () => {
   it('the object shows each effect that no later step overrides, or building it throws', async () => {
-    const outcomes = { built: 0, rejected: 0 };
+    let rejected = 0;
     const property = fc.property(chainsOf(singleValues, otherValues), (steps) => {
-      const builder = built(steps);
-      const isRejected = codesOf({ toJSON: () => builder.unchecked() }).includes('CONFLICT');
-      outcomes[isRejected ? 'rejected' : 'built'] += 1;
-      expect(isRejected ? [] : lostEffects(steps, builder.unchecked())).toEqual([]);
+      const { isRejected, lost } = outcomeOf(steps);
+      rejected += Number(isRejected);
+      expect(lost).toEqual([]);
     });
     await fc.assert(property, { numRuns: 1000 });
-    expect(outcomes.built).toBeGreaterThan(500);
-    expect(outcomes.rejected).toBeGreaterThan(50);
+    expect(rejected).toBeGreaterThan(50);
+    expect(rejected).toBeLessThan(500);
   });
 
   it('single values, labels and annotations never conflict', async () => {
