@@ -10,7 +10,7 @@ export function findProgram(name: string): string | undefined {
 /** As `findProgram`, for tests of the end-to-end tier, which fail without their programs. */
 export function requireProgram(name: string): string {
   const path = findProgram(name);
-  if (path === undefined) throw new Error(`${name} is not on the PATH; CONTRIBUTING.md says how to install it`);
+  if (path === undefined) throw new Error(`${name} is not on the PATH; e2e/README.md says how to install it`);
   return path;
 }
 
