@@ -236,8 +236,8 @@ it('rejects each write that begins after the handler has returned', async () => 
 });
 
 it.each([
-  [{ namespace: undefined }, failing('is undefined')],
-  [{ namespace: '' }, failing('is empty')],
+  [{ namespace: undefined }, failing('got { namespace: undefined }')],
+  [{ namespace: '' }, failing("got { namespace: '' }")],
   [{}, passed],
   [{ namespace: undefined, allNamespaces: true }, passed],
   [{ namespace: undefined, owned: true }, passed],

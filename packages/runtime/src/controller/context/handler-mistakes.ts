@@ -27,9 +27,9 @@ export function assertListNamespace(kind: ResourceKind, options: ListOptions, na
   const isMissing =
     'namespace' in options && namespace === undefined && options.allNamespaces !== true && options.owned !== true;
   if (!kind.namespaced || (namespace !== '' && !isMissing)) return;
-  const problem = `the namespace for a list of ${kind.kind} is ${isMissing ? 'undefined' : 'empty'}`;
+  const problem = `got { namespace: ${isMissing ? 'undefined' : "''"} }, which may mean no namespace or all`;
   const fix = 'to list nothing, skip the call; to list all, pass { allNamespaces: true } in its place';
-  throw new RuntimeError('OPTION_INVALID', `ctx.list(): ${problem}; ${fix}`);
+  throw new RuntimeError('OPTION_INVALID', `${kind.kind}: ctx.list() ${problem}; ${fix}`);
 }
 
 /**
