@@ -41,25 +41,25 @@ class Scene {
   }
 
   /** Declares no kind of children. */
-  bareOperator(reconcile: (ctx: Ctx) => Promise<void>): CheckOperator {
+  bareOperator(reconcile: (ctx: Ctx) => Promise<void>, selected: string = this.#name): CheckOperator {
     const { tried, calm } = this.site.places;
     return Operator.for(Check)
       .reconcile(reconcile)
       .named('owner')
-      .selector(`check=${this.#name}`)
+      .selector(`check=${selected}`)
       .namespaces(tried, calm)
       .withFinalizer();
   }
 
   /** Applies the listed children, calls `more`, and copies the text to the status. */
-  operator(more: (ctx: Ctx) => Promise<void> = async () => {}): CheckOperator {
+  operator(more: (ctx: Ctx) => Promise<void> = async () => {}, selected?: string): CheckOperator {
     const reconcile = async (ctx: Ctx): Promise<void> => {
       const { text } = ctx.resource.spec;
       for (const child of text.split(' ').filter(Boolean)) await ctx.apply(this.configMap(child));
       await more(ctx);
       await ctx.setStatus({ text });
     };
-    return this.bareOperator(reconcile).owns({ kind: ConfigMap, deletable: true });
+    return this.bareOperator(reconcile, selected).owns({ kind: ConfigMap, deletable: true });
   }
 
   run(operator: CheckOperator): RunningOperator {
@@ -208,7 +208,7 @@ async function upgrade(scene: Scene): Promise<string> {
   await using first = scene.run(scene.operator());
   await scene.reconciled('far');
   await first.stop();
-  await using reselected = scene.run(scene.operator().selector('check=none'));
+  await using reselected = scene.run(scene.operator(undefined, 'none'));
   await reselected.log.logged(({ level, keys }) => level === 'warn' && String(keys).endsWith('/upgrade'));
   await reselected.stop();
   await using _second = scene.run(scene.bareOperator(async () => {}));

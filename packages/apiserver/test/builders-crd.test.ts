@@ -81,7 +81,7 @@ const Sampler = customResource({
   columns: [{ name: 'Level', type: 'integer', jsonPath: '.spec.level' }],
   selectableFields: ['.spec.pattern'],
   validations: [cel('self.metadata.name != "forbidden"', { message: 'this name is taken' })],
-  versions: { v1beta1: { spec: Type.Object({ level: Type.Integer() }), deprecated: 'use v1' } },
+  versions: { v1beta1: { spec: Type.Object({ level: Type.Integer() }), deprecated: 'use v1', served: false } },
 });
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -117,7 +117,7 @@ describe('the CRD', () => {
     const { body } = await client.get(`${definitions}/samplers.example.com`);
     expect(body.status.acceptedNames).toMatchObject({ kind: 'Sampler', plural: 'samplers', shortNames: ['sam'] });
     expect(body.spec.versions).toMatchObject(Sampler.crd().toJSON().spec.versions);
-    const { body: resources } = await client.get('/apis/example.com/v1beta1');
+    const { body: resources } = await client.get('/apis/example.com/v1');
     expect(resources.resources).toContainEqual(expect.objectContaining({ name: 'samplers', kind: 'Sampler' }));
   });
 

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { webApp, WebApp } from '../fixtures/web-app.ts';
 import { RunningOperator } from '../running-operator.ts';
 import { paths, TestCluster, type Thing } from '../../../apiserver/test/harness/test-cluster.ts';
-import { webApps } from '../web-apps.ts';
+import { managedWebApps, webApps } from '../web-apps.ts';
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -42,7 +42,7 @@ class Cleaning {
 
 /** Manages `field` of the status. */
 const part = (name: string, field: 'image' | 'note', cleaning: Cleaning): Operator<typeof WebApp, never> =>
-  webApps(async (ctx) => {
+  managedWebApps(async (ctx) => {
     await ctx.setStatus({ [field]: name });
     return Action.awaitChange();
   })
@@ -83,7 +83,8 @@ describe('two controllers of one kind', () => {
   );
 
   it('with the same name are rejected by a manager, with a hint to name them', () => {
-    expect(() => new Manager({ name: 'both' }).add(plain).add(plain)).toThrow('.named()');
+    const unnamed = managedWebApps(async () => {});
+    expect(() => new Manager({ name: 'both' }).add(unnamed).add(unnamed)).toThrow('.named()');
   });
 
   it('without names in two processes back off, and the log suggests naming them', async () => {

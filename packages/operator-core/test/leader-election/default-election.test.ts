@@ -7,7 +7,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { paths, type TestCluster } from '../../../apiserver/test/harness/test-cluster.ts';
 import { webApp } from '../fixtures/web-app.ts';
 import { RunningOperator } from '../running-operator.ts';
-import { startWithWebApps, webApps } from '../web-apps.ts';
+import { managedWebApps, startWithWebApps, webApps } from '../web-apps.ts';
 
 const idle = webApps(async () => {});
 
@@ -79,7 +79,7 @@ describe('run() outside a pod', () => {
     ['webapp-operator', (operator) => operator],
     ['shop', (operator) => operator.deployAs('shop')],
     ['turns', (operator) => operator.withLeaderElection(new LeaseElection('turns'))],
-    ['both', (operator) => new Manager({ name: 'both' }).logger(silentLogger).add(operator)],
+    ['both', () => new Manager({ name: 'both' }).logger(silentLogger).add(managedWebApps(async () => {}))],
   ])('throws while the Deployment %s has a ready pod, and names the command that stops it', async (name, define) => {
     await expect(runBeside(define, 1)).rejects.toThrow(
       `kubectl scale deployment ${name} --namespace default --replicas 0`,
