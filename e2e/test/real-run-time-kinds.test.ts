@@ -12,6 +12,7 @@ import { TcpProxy } from '../../packages/runtime/test/tcp-proxy.ts';
 import {
   Bundle,
   bundle,
+  bundleBase,
   bundleOperator,
   claimOf,
   Gadget,
@@ -26,7 +27,8 @@ import { collectionPath } from '../../packages/runtime/src/client/api-paths.ts';
 import { ControlPlane } from '../harness/control-plane.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
 
-const operator = bundleOperator(kindsIn('', 'apiextensions.k8s.io', 'gadgets.example.com', 'late.example.com'));
+const allowed = kindsIn('', 'apiextensions.k8s.io', 'gadgets.example.com', 'late.example.com');
+const operator = bundleOperator(allowed);
 const away = { namespace: 'away' };
 const patience = { timeout: 90_000, interval: 100 };
 
@@ -198,9 +200,11 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
 
   it('returns the same JSON for an unchanged Secret or ConfigMap in each reconcile', async () => {
     const results: string[] = [];
-    const hashing = operator.selector('hashed').reconcile(async (ctx) => {
-      results.push(JSON.stringify(await Promise.all(specOf(ctx).objects.map((object) => ctx.apply(object)))));
-    });
+    const hashing = bundleBase(allowed)
+      .selector('hashed')
+      .reconcile(async (ctx) => {
+        results.push(JSON.stringify(await Promise.all(specOf(ctx).objects.map((object) => ctx.apply(object)))));
+      });
     await using _running = RunningOperator.launch(kubeconfig, hashing.requeueAfter('1s').probes(false));
     await put(Bundle, { ...bundle('unsorted', unsorted), metadata: { name: 'unsorted', labels: { hashed: 'true' } } });
     await vi.waitFor(() => expect(results.length).toBeGreaterThan(3), patience);
