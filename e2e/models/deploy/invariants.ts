@@ -47,7 +47,7 @@ export function callersOf(objects: readonly Stored[], name: string): string[] {
   ];
 }
 
-/** The invariant `safe-rollout` of ARCHITECTURE.md. `releases` has the manifests of each pod, by its variable `ID`. */
+/** The invariant `safe-rollout` of the cli. `releases` has the manifests of each pod, by its variable `ID`. */
 export function unmetNeeds(
   objects: readonly Stored[],
   name: string,
