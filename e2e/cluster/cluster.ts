@@ -21,8 +21,6 @@ export interface ClusterOptions {
   readonly node: OwnNode | undefined;
   readonly current: Build;
   readonly previous: Build | undefined;
-  /** The oldest release from which a Raft cluster updates directly. */
-  readonly oldest: Build | undefined;
   /** The working tree as the package `k8sop`. `current` has the `@k8sop/*` packages. */
   readonly allInOne: Build | undefined;
   readonly signal: AbortSignal;

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { endOfExperiment } from '../harness/end-of-experiment.ts';
 import { type Build, Cluster } from './cluster.ts';
 import { OwnNode } from './own-node.ts';
-import { writeAllInOneProject, writeCurrentProject, writeOldestProject, writePreviousProject } from './project.ts';
+import { writeAllInOneProject, writeCurrentProject, writePreviousProject } from './project.ts';
 import { runScenarios, type Scenario, selectScenarios } from './scenario.ts';
 
 const usage = `Usage: npm run test:cluster -- [WORD…] [options]
@@ -91,14 +91,12 @@ async function test(scenarios: readonly Scenario[], folder: string, node: OwnNod
   const say = (text: string): void => console.log(`${text} after ${seconds()} s`);
   const needsPrevious = scenarios.some(({ needsPreviousRelease }) => needsPreviousRelease);
   const needsAllInOne = node !== undefined && scenarios.some(({ usesAllInOne }) => usesAllInOne);
-  const needsOldest = node !== undefined && scenarios.some(({ needsOldestRelease }) => needsOldestRelease);
   const isBuilt = values['no-build'];
   // Settled, not all: nothing may still write into the folder when it is removed.
   const prepared = await Promise.allSettled([
     node?.up(signal),
     isBuilt || writeCurrentProject(folder, signal),
     isBuilt || !needsAllInOne || writeAllInOneProject(folder, signal),
-    isBuilt || !needsOldest || writeOldestProject(folder, signal),
     isBuilt || !needsPrevious || writePreviousProject(folder, values.previous && resolve(values.previous), signal),
   ]);
   for (const result of prepared) if (result.status === 'rejected') throw result.reason;
@@ -111,10 +109,9 @@ async function test(scenarios: readonly Scenario[], folder: string, node: OwnNod
   const current = await build('current', values.image);
   const previous = needsPrevious ? await build('previous', values['previous-image']) : undefined;
   const allInOne = needsAllInOne ? await build('all-in-one', undefined) : undefined;
-  const oldest = needsOldest ? await build('oldest', undefined) : undefined;
   say('the cluster and the images are ready');
   const kubeconfig = node?.kubeconfig ?? resolve(values.kubeconfig ?? '');
-  await using cluster = await Cluster.open({ kubeconfig, node, current, previous, oldest, allInOne, signal });
+  await using cluster = await Cluster.open({ kubeconfig, node, current, previous, allInOne, signal });
   const { passed, failed } = await runScenarios(cluster, scenarios, Number(values.concurrency));
   signal.throwIfAborted();
   say(failed.length === 0 ? `all ${scenarios.length} scenarios passed` : `FAILED: ${failed.join(', ')};`);

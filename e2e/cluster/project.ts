@@ -9,8 +9,6 @@ import { run } from './shell.ts';
 
 /** The release whose installations this version must update, and roll back to. */
 const previousRelease = 'd3b5ea30';
-/** 0.10.0, the oldest release from which a Raft cluster updates directly. */
-const oldestRelease = '902f3d15';
 const root = resolve(import.meta.dirname, '../..');
 const operators = join(import.meta.dirname, 'operators');
 /** Samples that the current project also has, under their names. */
@@ -55,12 +53,6 @@ export async function writePreviousProject(
 ): Promise<void> {
   const files = [packed ?? (await packRelease(previousRelease, join(folder, 'previous-sources'), signal))];
   await writeProject(join(folder, 'previous'), { files, modules: ['database.ts'], isAllInOne: true }, signal);
-}
-
-/** Builds that release from the history, and writes the project `folder/oldest`. */
-export async function writeOldestProject(folder: string, signal: AbortSignal): Promise<void> {
-  const files = [await packRelease(oldestRelease, join(folder, 'oldest-sources'), signal)];
-  await writeProject(join(folder, 'oldest'), { files, modules: ['database.ts'], isAllInOne: true }, signal);
 }
 
 async function packRelease(commit: string, sources: string, signal: AbortSignal): Promise<string> {

@@ -10,8 +10,6 @@ export interface Scenario {
   /** A DNS label of at most 30 characters. */
   readonly name: string;
   readonly needsPreviousRelease?: boolean;
-  /** Only the own nodes get the image of that release. */
-  readonly needsOldestRelease?: boolean;
   /** It runs the package `k8sop`, whose image only the own nodes get. */
   readonly usesAllInOne?: boolean;
   /** It builds images, and pushes them to the registry of the own nodes. */
@@ -45,9 +43,8 @@ export async function selectScenarios(words: readonly string[], hasOwnNodes: boo
   const all = modules
     .flatMap(({ scenarios }) => scenarios)
     .filter(
-      ({ needsAllNodes, needsRegistry, needsOwnVolumes, needsSignals, needsOldestRelease, usesAllInOne }) =>
-        hasOwnNodes ||
-        !(needsAllNodes || needsRegistry || needsOwnVolumes || needsSignals || needsOldestRelease || usesAllInOne),
+      ({ needsAllNodes, needsRegistry, needsOwnVolumes, needsSignals, usesAllInOne }) =>
+        hasOwnNodes || !(needsAllNodes || needsRegistry || needsOwnVolumes || needsSignals || usesAllInOne),
     );
   const unknown = words.find((word) => !all.some(({ name }) => name.includes(word)));
   if (unknown !== undefined) throw new Error(`no scenario has "${unknown}" in its name; --list prints the names`);

@@ -5,7 +5,6 @@ import { procedure } from '../../harness/procedure.ts';
 import { firstRollout, installDatabase, prepareDatabase } from '../database.ts';
 import { type Install, isReady } from '../install.ts';
 import { deployRaft, loseVolumes, membership, stateRecorded, votersRecorded } from '../raft.ts';
-import { installRelease, rollOut } from '../raft-rollout.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
@@ -29,18 +28,6 @@ async function assertNoAdviceToRecover(install: Install): Promise<void> {
 }
 
 export const scenarios: readonly Scenario[] = [
-  {
-    name: 'raft-previous-release',
-    needsPreviousRelease: true,
-    async run(install) {
-      const { current, previous = assert.fail('there is no previous release') } = install.cluster.options;
-      const before = await installRelease(install, previous);
-      await using traffic = await Traffic.start(install);
-      await rollOut(install, current, traffic, before);
-      await rollOut(install, previous, traffic, before);
-      await traffic.verify();
-    },
-  },
   {
     name: 'raft-all-in-one',
     usesAllInOne: true,

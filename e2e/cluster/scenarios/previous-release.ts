@@ -1,11 +1,33 @@
-/** A Raft cluster with mTLS, data and snapshots goes from the oldest supported release straight to this one, and back. */
+/** A Raft cluster with mTLS, data and snapshots goes from the previous release to this one, and back. */
 import assert from 'node:assert/strict';
+import type { Build } from '../cluster.ts';
+import { prepareWithOwnSecret } from '../database.ts';
 import type { Install } from '../install.ts';
-import { installRelease, rollOut } from '../raft-rollout.ts';
+import { type Membership, membership, votersRecorded } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
 let lastSize = 0;
+
+/** Installs three replicas of that build. Returns their membership, which no rollout may change. */
+async function installRelease(install: Install, build: Build): Promise<Membership> {
+  install.build = build;
+  await prepareWithOwnSecret(install);
+  delete install.env['CERTIFICATES']; // each release's default must keep using that Secret
+  await install.apply();
+  const recorded = await votersRecorded(install, 3);
+  await install.settled(3);
+  return recorded;
+}
+
+/** Replaces the pods with those of that build. Asserts that they reconcile, and that the membership is still `before`. */
+async function rollOut(install: Install, build: Build, traffic: Traffic, before: Membership): Promise<void> {
+  install.build = build;
+  await install.apply();
+  await install.rolledOut();
+  await traffic.reconciled();
+  assert.deepEqual(await membership(install), before);
+}
 
 /** Has the leader reconcile that Database, which writes its keys the first time. Asserts that all of them are there. */
 async function assertBulkKeys(install: Install, database: string): Promise<void> {
@@ -44,21 +66,21 @@ function snapshotsAfter(install: Install, index: number): Promise<number> {
 
 export const scenarios: readonly Scenario[] = [
   {
-    name: 'raft-oldest-release',
-    needsOldestRelease: true,
+    name: 'raft-previous-release',
+    needsPreviousRelease: true,
     async run(install) {
-      const { current, oldest = assert.fail('there is no image of the oldest release') } = install.cluster.options;
-      const before = await installRelease(install, oldest);
+      const { current, previous = assert.fail('there is no previous release') } = install.cluster.options;
+      const before = await installRelease(install, previous);
       await using traffic = await Traffic.start(install);
 
-      await assertBulkKeys(install, 'bulk-of-oldest');
-      const oldestSnapshot = await snapshotsAfter(install, 0);
+      await assertBulkKeys(install, 'bulk-of-previous');
+      const previousSnapshot = await snapshotsAfter(install, 0);
       await rollOut(install, current, traffic, before);
-      await assertBulkKeys(install, 'bulk-of-oldest');
+      await assertBulkKeys(install, 'bulk-of-previous');
       await assertBulkKeys(install, 'bulk-of-current');
-      await snapshotsAfter(install, oldestSnapshot);
-      await rollOut(install, oldest, traffic, before);
-      await assertBulkKeys(install, 'bulk-of-oldest');
+      await snapshotsAfter(install, previousSnapshot);
+      await rollOut(install, previous, traffic, before);
+      await assertBulkKeys(install, 'bulk-of-previous');
       await assertBulkKeys(install, 'bulk-of-current');
       await traffic.verify();
     },
