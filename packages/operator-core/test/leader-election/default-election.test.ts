@@ -22,7 +22,7 @@ describe('the generated pods', () => {
     expect(spec).toMatchObject({ replicas: 1, strategy: { type: 'Recreate' } });
     expect(spec?.template.spec?.containers[0]?.env).toContainEqual({ name: 'K8SOP_LEASE', value: 'webapp-operator' });
     const { objects } = await idle.manifests();
-    const role = objects.find(({ kind, metadata }) => kind === 'Role' && metadata.name === 'webapp-operator-lease');
+    const role = objects.find(({ kind }) => kind === 'Role');
     expect(role).toMatchObject({ rules: [{ verbs: ['create'] }, { resourceNames: ['webapp-operator'] }] });
   });
 

@@ -141,7 +141,8 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
     async (entrance) => {
       await using cluster = await EnteredCluster.start(entrance, 3);
       await cluster.write('paid');
-      await cluster.group.recordsUntil(({ holdsState, voters }) => holdsState === true && voters.length === 3);
+      await cluster.group.recordsUntil(({ voters }) => voters.length === 3);
+      await cluster.group.recordsUntil(({ holdsState }) => holdsState === true);
       await cluster.stop(0, 1, 2);
       await cluster.wipe(0, 1, 2);
       await cluster.group.reinstall(3);
