@@ -133,7 +133,7 @@ export const recoveryCases: readonly RecoveryCase[] = [
     scenario: edits('Store', { gigabytes: 1 }, { gigabytes: 2 }),
   },
   { file: patterns, marker: 'randomUUID', scenario: edits('Database', {}) },
-  { file: patterns, marker: 'PodTemplate()', scenario: edits('Broker', {}, { override: { spec: { hostname: 'a' } } }) },
+  { file: patterns, marker: 'PodTemplate()', scenario: edits('Broker', { override: {} }, { override: { spec: { hostname: 'a' } } }) },
   {
     file: children,
     marker: 'SecretMissing',

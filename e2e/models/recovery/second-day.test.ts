@@ -337,7 +337,7 @@ const recipes: readonly Recipe[] = [
       async 'removes the fields of an override that is removed'(run) {
         const priority = async () => (await run.t.until(StatefulSet, 'main')).spec?.template.spec?.priorityClassName;
         expect(await priority()).toBe('high');
-        await run.put({ override: undefined });
+        await run.put({ override: {} });
         await soon(priority).toBeUndefined();
       },
     },
