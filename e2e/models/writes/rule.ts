@@ -41,6 +41,20 @@ export function repaired({ before, after }: Write, manifest: object, owned: stri
   return isDeepStrictEqual(stored, wanted) ? undefined : failed('repair', `${json(after)} keeps a dropped value`);
 }
 
+/** `content` without the variables, volumes and ports that have the name of one in `manifest`. Only those can be alternatives to it. */
+export function withoutNamesakes(content: unknown, manifest: object): unknown {
+  const ours = new Set<string>();
+  const isNamedList = (field: string, value: unknown): value is readonly { readonly name?: string }[] =>
+    ['env', 'volumes', 'ports'].includes(field) && Array.isArray(value);
+  JSON.parse(json(manifest), (field, value: unknown) => {
+    if (isNamedList(field, value)) for (const { name } of value) ours.add(`${field} ${name}`);
+    return value;
+  });
+  return JSON.parse(json(content), (field, value: unknown) =>
+    isNamedList(field, value) ? value.filter(({ name }) => !ours.has(`${field} ${name}`)) : value,
+  );
+}
+
 /** Both writes have failed. `blamed`: the other managers, if the manifest is valid for a new object. */
 export function explained(
   error: Error,
