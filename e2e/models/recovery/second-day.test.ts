@@ -334,10 +334,10 @@ const recipes: readonly Recipe[] = [
     kind: 'Broker',
     firstDay: (run) => run.put({ override: { spec: { priorityClassName: 'high' } } }),
     behaviours: {
-      async 'removes the fields of an override that is removed'(run) {
+      async 'removes a field that the override drops'(run) {
         const priority = async () => (await run.t.until(StatefulSet, 'main')).spec?.template.spec?.priorityClassName;
         expect(await priority()).toBe('high');
-        await run.put({ override: {} });
+        await run.put({ override: { metadata: { labels: { tier: 'db' } } } });
         await soon(priority).toBeUndefined();
       },
     },

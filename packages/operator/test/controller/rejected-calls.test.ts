@@ -70,10 +70,13 @@ const applying =
 describe('ctx.prune', () => {
   const prune: Step = (ctx) => ctx.prune(ConfigMap);
 
-  it.each(holdersOfData)('rejects $kind, although there is none', async (kind) => {
-    await using t = await run((ctx) => ctx.prune(ConfigMap, kind));
-    expect(t.outcomes).toEqual([failing(`ctx.list(${kind.kind}, { owned: true })`)]);
-  });
+  it.each(holdersOfData.map((kind) => [kind.kind, kind] as const))(
+    'rejects %s, although there is none',
+    async (_, kind) => {
+      await using t = await run((ctx) => ctx.prune(ConfigMap, kind));
+      expect(t.outcomes).toEqual([failing(`ctx.list(${kind.kind}, { owned: true })`)]);
+    },
+  );
 
   it('deletes claims in a cleanup', async () => {
     const claims: number[] = [];
