@@ -53,4 +53,4 @@ async function workFor(tenantCount: number): Promise<number> {
   return ranges.reduce((sum, { count }) => sum + count, 0);
 }
 
-console.log(JSON.stringify([await workFor(20), await workFor(400)]));
+process.stdout.write(JSON.stringify([await workFor(20), await workFor(400)]));

@@ -9,7 +9,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
-import { toYaml } from '@k8sop/builders';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 import { HttpKubeClient } from '../src/client/http-kube-client.ts';

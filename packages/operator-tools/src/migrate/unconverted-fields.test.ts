@@ -13,7 +13,7 @@ function crdOf(v1: TSchema, v2: TSchema): CustomResourceDefinition {
     version: 'v2',
     kind: 'Site',
     spec,
-    versions: { v1: { spec: old } },
+    versions: { v1: { spec: old, served: false } },
   });
   return kind.crd().toJSON() as CustomResourceDefinition;
 }
