@@ -149,7 +149,7 @@ list:\n${list.map((value) => `- ${value}\n`).join('')}`;
 
   describe('writes awkward strings, and import', () => {
     const pieces = [
-      ...' \n\t\r#:-|>"\'\\{}[],&*!%@`?a0é😀\u00a0\u001b\u200b\u3000\ufeff',
+      ...Array.from(' \n\t\r#:-|>"\'\\{}[],&*!%@`?a0é😀\u00a0\u001b\u200b\u3000\ufeff'),
       '---',
       'null',
       'no',
@@ -178,7 +178,7 @@ list:\n${list.map((value) => `- ${value}\n`).join('')}`;
 
     it.each([
       ['yaml', pieces],
-      ['json', [...pieces, ...'\u007f\u0085\u2028\u2029']], // kubectl cannot print the first two as YAML
+      ['json', [...pieces, '\u007f', '\u0085', '\u2028', '\u2029']], // kubectl cannot print the first two as YAML
     ])('gets them back from %s', async (format, from) => {
       const { spec, out, err } = await throughKubectl(format, strings(from));
       expect(err).not.toContain('input.yaml');

@@ -2,7 +2,7 @@
 import { manualClock } from '@k8sop/apiserver';
 import { Container, Deployment, type KubeObject } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
-import type { Context } from '@k8sop/runtime';
+import { Action, type Handler } from '@k8sop/runtime';
 import { Type } from 'typebox';
 import { expect, it } from 'vitest';
 import { webApp, WebApp } from '../fixtures/web-app.ts';
@@ -39,13 +39,16 @@ it.for([
   for (const kind of [WebApp, Route]) await cluster.create(paths.crds, kind.crd().toJSON());
   const held = Promise.withResolvers<{ readonly hits: number }>();
   const failure = Promise.withResolvers<unknown>();
-  const change = async (ctx: Context<typeof WebApp>): Promise<void> => {
+  const create: Handler<typeof WebApp> = async (ctx) => {
     await ctx.apply<KubeObject>(one.from);
+    return Action.requeue('1ms');
+  };
+  const change: Handler<typeof WebApp> = async (ctx) => {
     held.resolve(cluster.api.inject(one.read, { delayMs: 1_000, times: 1 }));
     await ctx.apply<KubeObject>(one.to, { onImmutable: 'replace' }).catch(failure.resolve);
   };
-  let first: Promise<void> | undefined;
-  const operator = webApps((ctx) => (first ??= change(ctx))).owns(Deployment, Route);
+  const reconciles = [create, change];
+  const operator = webApps(async (ctx) => reconciles.shift()?.(ctx)).owns(Deployment, Route);
   await using _running = await RunningOperator.start(cluster, operator);
   await cluster.create(paths.webapps, webApp('a'));
 
