@@ -314,4 +314,26 @@ describe('the values of a chart', () => {
     expect(await upgrade(replicated)).toContain(advice);
     expect(await upgrade(single)).toBe(''); // `Recreate` stops the old pods first
   }, 120_000);
+
+  it('rolls over a Recreate without K8SOP_LEASE only while one of its pods holds the Lease', async () => {
+    await using cluster = await startApiServer();
+    await using installer = await Kubectl.open(cluster.kubeconfig(), {}, 'helm');
+    await using kubectl = await Kubectl.open(cluster.kubeconfig());
+    const upgrade = async (options: object): Promise<string> =>
+      (await installer.run(['upgrade', '--install', 'sites', await chartOf(leased, options)])).stderr;
+    const create = async (object: object): Promise<void> =>
+      expect(await kubectl.run(['create', '-f', '-'], JSON.stringify(object))).toMatchObject({ code: 0 });
+    const advice = 'kubectl delete deployment sites';
+
+    // These are also the objects after a `kubectl rollout undo` to pods without an election.
+    expect(await upgrade({ replicas: 1 })).toBe('');
+    expect(await upgrade({ replicas: 1, image: 'shop:2' })).toBe('');
+    expect(await upgrade({ replicas: 2 })).toContain(advice);
+    const spec = { holderIdentity: 'sites-abc_1' };
+    await create({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: 'sites' }, spec });
+    expect(await upgrade({ replicas: 2 })).toContain(advice);
+    const containers = [{ name: 'operator', image: 'shop:2' }];
+    await create({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'sites-abc' }, spec: { containers } });
+    expect(await upgrade({ replicas: 2 })).toBe('');
+  }, 120_000);
 });
