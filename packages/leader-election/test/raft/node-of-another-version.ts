@@ -1,6 +1,6 @@
 /** A real Raft node whose hello advertises another range of protocol versions, as an older or newer release would. */
 import { randomUUID } from 'node:crypto';
-import { monotonicClock } from '@k8sop/discovery-dns';
+import { monotonicClock } from '@k8sop/raft-core/node';
 import { openMemoryLogStore, type RaftDriver, startRaftDriver } from '@k8sop/raft-core';
 import { GrpcTransport, type GrpcTransportOptions } from '@k8sop/raft-grpc';
 import { withHandler } from '../../src/raft/raft-thread/with-handler.ts';

@@ -108,6 +108,16 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
     }
   });
 
+  it('three managers with expect wait if all are corrupt, and name the restore and the folder', async () => {
+    await using cluster = await EnteredCluster.start(withExpect, 3);
+    await cluster.write('paid');
+    await cluster.stop(0, 1, 2);
+    for (const ordinal of [0, 1, 2]) await corruptLog(cluster.group.dataDir(ordinal));
+    await cluster.start(0, 1, 2);
+    await cluster.reported(/enter waits: .*restore a backup.*move \S+corrupt-1 /);
+    expect(await cluster.node(0).view()).toMatchObject({ leader: null, voters: 0 });
+  });
+
   it.each(all)('$name rejects a value that is not bytes, and names its type', async (entrance) => {
     await using cluster = await EnteredCluster.start(entrance, 1);
     await cluster.write('paid');

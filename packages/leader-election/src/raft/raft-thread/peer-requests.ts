@@ -1,6 +1,6 @@
 /** A node's own requests to its peers: identify, join and leave. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { monotonicClock } from '@k8sop/discovery-dns';
+import { monotonicClock } from '@k8sop/raft-core/node';
 import {
   type ClusterName,
   type IdentifyAnswer,
