@@ -303,6 +303,7 @@ function replicaOptions(
       K8SOP_PROBE_PORT: '0',
       POD_NAME: `${operatorName}-${ordinal}`,
       POD_NAMESPACE: 'default',
+      KUBERNETES_SERVICE_HOST: '127.0.0.1', // as in a pod; KUBECONFIG takes precedence
       ...(network === undefined ? { K8SOP_RAFT_PEERS: peers } : {}),
       ...(disk ? { K8SOP_RAFT_DATA_DIR: dataDirectory(directory, ordinal) } : {}),
       ...env,

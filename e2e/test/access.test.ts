@@ -81,6 +81,7 @@ async function startReplicas(opened: AsyncDisposableStack, server: ApiServer): P
       K8SOP_PROBE_PORT: '0',
       POD_NAME: `${operatorName}-${ordinal}`,
       POD_NAMESPACE: operatorName,
+      KUBERNETES_SERVICE_HOST: '127.0.0.1', // as in a pod; KUBECONFIG takes precedence
       K8SOP_RAFT_PEERS: ports.map((port, peer) => `${peer}=127.0.0.1:${port}`).join(','),
       K8SOP_RAFT_DATA_DIR: join(directory, `data-${ordinal}`),
     };

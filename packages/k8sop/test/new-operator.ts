@@ -84,7 +84,8 @@ export async function deploy(folder: string): Promise<Deployment> {
   const dryRun = await kubectl.run(['apply', '--server-side', '--dry-run=server', '-f', '-'], manifests);
 
   await writeFile(join(folder, 'account'), api.kubeconfig('system:serviceaccount:my-operator:my-operator'));
-  const env = { ...process.env, KUBECONFIG: 'account', POD_NAMESPACE: 'my-operator', K8SOP_PROBE_PORT: '0' };
+  const pod = { KUBERNETES_SERVICE_HOST: '127.0.0.1', POD_NAMESPACE: 'my-operator' };
+  const env = { ...process.env, ...pod, KUBECONFIG: 'account', K8SOP_PROBE_PORT: '0' };
   await build(folder);
   const operator = spawn(process.execPath, ['image/dist/main.js'], { cwd: folder, env, stdio: 'ignore' });
   const exited = once(operator, 'exit');

@@ -16,6 +16,11 @@ async function deploymentOf(operator: Pick<Manager, 'manifests'>): Promise<V1Dep
   return objects.find(({ kind }) => kind === 'Deployment') as V1Deployment;
 }
 
+/** The Lease is then in the cluster of the kubeconfig, also if this test runs in a pod. */
+function stubDefaultLease(): void {
+  vi.stubEnv('K8SOP_LEASE', 'webapp-operator').stubEnv('KUBERNETES_SERVICE_HOST', undefined);
+}
+
 describe('the generated pods', () => {
   it('are one replica with Recreate, and may use the Lease that K8SOP_LEASE names', async () => {
     const { spec } = await deploymentOf(idle);
@@ -28,15 +33,27 @@ describe('the generated pods', () => {
 
   it('lead one at a time', async () => {
     await using cluster = await startWithWebApps();
-    vi.stubEnv('K8SOP_LEASE', 'webapp-operator');
+    stubDefaultLease();
     vi.stubEnv('POD_NAME', 'old');
-    await using old = await RunningOperator.start(cluster, idle);
+    const otherProcess = idle.withLeaderElection(new LeaseElection('webapp-operator'));
+    await using old = await RunningOperator.start(cluster, otherProcess);
     vi.stubEnv('POD_NAME', 'replacement');
     await using replacement = RunningOperator.launch(cluster.kubeconfig, idle);
     const { holder } = await replacement.log.logged(({ msg }) => msg === 'lease: another replica holds it');
     expect(holder).toMatch(/^old_/);
     await old.stop();
     await replacement.leads();
+  });
+
+  it('reject a second run() in one process until the first has ended, and name Manager', async () => {
+    await using cluster = await startWithWebApps();
+    stubDefaultLease();
+    await using first = await RunningOperator.start(cluster, idle);
+    await using second = RunningOperator.launch(cluster.kubeconfig, idle.named('second'));
+    await expect(second.done).rejects.toThrow(/compete for the Lease webapp-operator.*one Manager/);
+    await first.stop();
+    await using later = RunningOperator.launch(cluster.kubeconfig, idle);
+    await later.leads();
   });
 });
 
@@ -66,7 +83,7 @@ describe('run() outside a pod', () => {
   async function runBeside(define: Definition, readyReplicas: number): Promise<string> {
     await using cluster = await startWithWebApps();
     vi.stubEnv('KUBERNETES_SERVICE_HOST', undefined);
-    vi.stubEnv('POD_NAMESPACE', undefined);
+    vi.stubEnv('POD_NAMESPACE', 'default'); // a developer's shell may set it
     const stop = new AbortController();
     const operator = define(webApps(async () => stop.abort()).logger(silentLogger));
     await deploy(cluster, operator, readyReplicas);
