@@ -1,15 +1,21 @@
 /** Invariant `kept-or-rejected`: typed calls and edits in any order. */
 import {
+  ClusterRole,
   Container,
   Deployment,
   NetworkPolicy,
   NetworkPolicyIngress,
+  PersistentVolume,
   Pod,
   PodDisruptionBudget,
+  PodSecurityContext,
   Resources,
+  SecurityContext,
   Service,
+  StatefulSet,
   Volume,
 } from '@k8sop/builders';
+import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readAt } from '../src/edit/field-path.ts';
@@ -19,6 +25,7 @@ import { codesOf } from './problem-codes.ts';
 const app = new Container('app', 'app:1');
 const web = new Deployment('web').container(app);
 const pod = 'spec.template.spec';
+const podLabels = 'spec.template.metadata.labels';
 
 type Web = typeof web;
 
@@ -67,7 +74,9 @@ const singleValues = [
   ...maps.flatMap(([map, method]) =>
     entries.map(([key, value]) => call({ path: `${map}.${key}`, value }, (one) => one[method]({ [key]: value }))),
   ),
+  ...['x', 'y'].map((value) => call({ path: `${podLabels}.c`, value }, (one) => one.label('c', value))),
   ...ways.flatMap((way) => [
+    edit(way, `${podLabels}.c`, 'z'),
     ...[1, 3].map((value) => edit(way, 'spec.replicas', value)),
     edit(way, `${pod}.automountServiceAccountToken`, true),
     ...[`${pod}.nodeSelector`, ...maps.map(([map]) => map)].flatMap((map) => [
@@ -79,6 +88,9 @@ const singleValues = [
 
 const otherValues = [
   call({ path: 'spec.strategy.type', value: 'Recreate' }, (one) => one.strategy('Recreate')),
+  ...[{}, { runAsUser: 5 }].map((value) =>
+    call({ path: `${pod}.securityContext`, value }, (one) => one.podSecurityContext(PodSecurityContext.from(value))),
+  ),
   ...['c', 'd'].flatMap((value) => [
     call({ path: `${pod}.initContainers`, value, isItem: true }, (one) =>
       one.initContainer(Container.from(setup(value))),
@@ -86,6 +98,10 @@ const otherValues = [
     call({ path: `${pod}.volumes`, value, isItem: true }, (one) => one.volume(Volume.emptyDir(value))),
   ]),
   ...ways.flatMap((way) => [
+    {
+      ...edit(way, `${pod}.securityContext`, { fsGroup: 1 }, { path: `${pod}.securityContext.fsGroup`, value: 1 }),
+      replaces: `${pod}.securityContext`,
+    },
     edit(way, 'spec.strategy', { type: 'RollingUpdate' }, { path: 'spec.strategy.type', value: 'RollingUpdate' }),
     edit(way, `${pod}.initContainers`, [setup('e')], { path: `${pod}.initContainers`, value: 'e', isItem: true }),
     edit(way, `${pod}.volumes`, [{ name: 'e', emptyDir: {} }], { path: `${pod}.volumes`, value: 'e', isItem: true }),
@@ -107,7 +123,9 @@ function lostEffects(steps: readonly Step[], object: object): readonly string[] 
       .some(({ replaces }) => replaces !== undefined && `${effect.path}.`.startsWith(`${replaces}.`));
   const shows = ({ path, value, isItem }: Effect): boolean => {
     const found = readAt(object, path.split('.'));
-    return isItem ? ((found ?? []) as { name: string }[]).some(({ name }) => name === value) : found === value;
+    return isItem
+      ? ((found ?? []) as { name: string }[]).some(({ name }) => name === value)
+      : isDeepStrictEqual(found, value);
   };
   return steps.filter((step, index) => !isOverridden(step, index) && !shows(step.effect)).map(({ name }) => name);
 }
@@ -143,6 +161,10 @@ describe('for any chain of typed calls and edits', () => {
 
 describe.each(ways)('a call after .%s()', (way) => {
   const policy = new NetworkPolicy('a').podSelector({});
+  const service = new Service('a').port(80);
+  const partitioned = edited(new StatefulSet('a').container(app), way, 'spec.updateStrategy', {
+    rollingUpdate: { partition: 2 },
+  });
   const open = edited(policy, way, 'spec.ingress', [{}]);
 
   it.each<[string, { unchecked(): object }, string, unknown]>([
@@ -159,6 +181,8 @@ describe.each(ways)('a call after .%s()', (way) => {
       'metadata.labels.a',
       'y',
     ],
+    ['.clusterIp()', edited(service, way, 'spec.clusterIP', 'None').clusterIp(), 'spec.clusterIP', undefined],
+    ['.headless()', edited(service, way, 'spec.clusterIP', 'None').clusterIp().headless(), 'spec.clusterIP', 'None'],
     ['.args([])', edited(app, way, 'args', ['-v']).args([]), 'args', undefined],
   ])('wins if it is %s', (_, builder, path, value) => {
     expect(readAt(builder.unchecked(), path.split('.'))).toBe(value);
@@ -181,10 +205,56 @@ describe.each(ways)('a call after .%s()', (way) => {
       'repeats an object',
       () => edited(web.strategy('Recreate'), way, 'spec.strategy.type', 'RollingUpdate').strategy('Recreate'),
     ],
+    [
+      'replaces an object',
+      () =>
+        edited(app, way, 'securityContext', { privileged: true }).securityContext(
+          SecurityContext.from({ runAsUser: 5 }),
+        ),
+    ],
+    ['selects all pods', () => edited(policy, way, 'spec.podSelector', { matchLabels: { a: 'b' } }).podSelector({})],
+    ['removes a selector', () => edited(service, way, 'spec.selector', { a: 'b' }).selector({})],
+    ['resets a strategy', () => partitioned.updateStrategy('RollingUpdate')],
+    [
+      'replaces an object, and another one then sets a part of it',
+      () =>
+        edited(new StatefulSet('a').container(app), way, 'spec.updateStrategy', {
+          rollingUpdate: { maxUnavailable: 2 },
+        })
+          .updateStrategy('RollingUpdate')
+          .partition(1),
+    ],
     ['is made on a part', () => new Pod('a').container(edited(app, way, 'args', ['a']).args(['b']))],
   ])('throws, also in unchecked(), if it %s', (_, build) => {
     expect(() => build().unchecked()).toThrow('an edit undoes a later call');
   });
+});
+
+it.each<[string, { unchecked(): object }, object]>([
+  [
+    '.partition()',
+    new StatefulSet('a').set('spec.updateStrategy.rollingUpdate.maxUnavailable', 2).partition(1),
+    { spec: { updateStrategy: { rollingUpdate: { maxUnavailable: 2, partition: 1 } } } },
+  ],
+  [
+    '.nfs()',
+    new PersistentVolume('a').merge({ spec: { nfs: { readOnly: true } } }).nfs('files', '/a'),
+    { spec: { nfs: { readOnly: true, server: 'files' } } },
+  ],
+  [
+    '.aggregate()',
+    new ClusterRole('a')
+      .edit((role) => void role.aggregationRule?.clusterRoleSelectors?.push({}))
+      .aggregate({ a: 'b' }),
+    { aggregationRule: { clusterRoleSelectors: [{ matchLabels: { a: 'b' } }, {}] } },
+  ],
+  [
+    '.loadBalancer()',
+    new Service('a').set('spec.clusterIP', '10.0.0.9').loadBalancer(),
+    { spec: { clusterIP: '10.0.0.9', type: 'LoadBalancer' } },
+  ],
+])('%s keeps an earlier edit of another part of its object', (_, builder, expected) => {
+  expect(builder.unchecked()).toMatchObject(expected);
 });
 
 it('gives the pods a label that follows an edit', () => {
@@ -230,9 +300,21 @@ describe('.merge() of a keyed list', () => {
     expect(orderOf(names.split('').map((name) => ({ name })))).toBe(order);
   });
 
+  it('rejects an order that breaks a reference, also of a variable that the patch does not name', () => {
+    const [a, b, c] = [{ name: 'a' }, { name: 'b' }, { name: 'c' }];
+    const referring = abc.merge({ env: [{ ...b, value: '$(a)' }] });
+    expect(() => referring.merge({ env: [c, a] }).toJSON()).toThrow('the variable b would precede a');
+    expect(() => orderOf([{ name: 'x', value: '$(a)' }, a])).toThrow('the variable x would precede a');
+    expect(referring.merge({ env: [c, a, b] }).toJSON().env).toMatchObject([c, a, b]);
+  });
+
+  it('accepts a reference that the previous order does not resolve either', () => {
+    expect(orderOf([{ name: 'a', value: '$(c)' }])).toBe('abc');
+  });
+
   it('rejects a new variable that would precede one to which it refers', () => {
     const url = { name: 'x', value: '$(a)' };
-    expect(() => orderOf([url, { name: 'c' }])).toThrow("list { name: 'a' } before it in the patch");
+    expect(() => orderOf([url, { name: 'c' }])).toThrow("list { name: 'a' } before { name: 'x' } in the patch");
     expect(orderOf([{ name: 'a' }, url, { name: 'c' }])).toBe('axbc');
   });
 });

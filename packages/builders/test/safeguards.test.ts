@@ -158,3 +158,23 @@ describe('an empty list that means "all"', () => {
     expect(build).not.toThrow();
   });
 });
+
+it('.restricted() rejects an AppArmor annotation that Pod Security denies', () => {
+  const key = 'container.apparmor.security.beta.kubernetes.io/app';
+  const codesFor = (profile: string) => codesOf(web.restricted().podAnnotations({ [key]: profile }));
+  expect(['unconfined', 'runtime/default', 'localhost/app'].map(codesFor)).toEqual([['RESTRICTED'], [], []]);
+  expect(codesOf(new Pod('a').container(app).annotation(key, 'unconfined').restricted())).toEqual(['RESTRICTED']);
+});
+
+it('from() accepts a rule without effect that has a null', () => {
+  const spec = { podSelector: {}, policyTypes: ['Ingress'], egress: [{ to: null as never, ports: [{ port: 53 }] }] };
+  expect(codesOf(NetworkPolicy.from(NetworkPolicy.manifest('a', { spec })))).toEqual([]);
+});
+
+it('from() keeps its empty source ranges if an edit makes the Service a load balancer', () => {
+  const service = Service.from({
+    metadata: { name: 'a' },
+    spec: { ports: [{ port: 80 }], loadBalancerSourceRanges: [] },
+  });
+  expect(codesOf(service.set('spec.type', 'LoadBalancer'))).toEqual([]);
+});

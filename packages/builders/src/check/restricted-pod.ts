@@ -4,6 +4,7 @@
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
  */
+import { readAt } from '../edit/field-path.ts';
 import type {
   V1Container,
   V1LifecycleHandler,
@@ -33,6 +34,8 @@ const safeSysctls = new Set([
 
 const selinuxTypes = new Set(['container_t', 'container_init_t', 'container_kvm_t', 'container_engine_t']);
 
+const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
+
 /** Receives the path of a forbidden field, and the fix. */
 type Deny = (path: string, message: string) => void;
 
@@ -43,6 +46,15 @@ export function checkRestrictedPod(spec: Partial<V1PodSpec>, path: string, deny:
     for (const [index, container] of (spec[list] ?? []).entries()) {
       checkContainer(container, `${path}.${list}[${index}]`, spec.securityContext ?? {}, deny);
     }
+  }
+}
+
+/** The same for the annotations of the pod whose spec is at `podPath` of `owner`. */
+export function checkRestrictedAnnotations(owner: object, podPath: string, deny: Deny): void {
+  const keys = [...podPath.split('.').slice(0, -1), 'metadata', 'annotations'];
+  for (const [key, profile] of Object.entries(readAt(owner, keys) ?? {})) {
+    if (!key.startsWith(appArmorPrefix) || /^($|runtime\/default$|localhost\/)/.test(String(profile ?? ''))) continue;
+    deny(`${keys.join('.')}[${key}]`, 'must be runtime/default or localhost/PROFILE');
   }
 }
 

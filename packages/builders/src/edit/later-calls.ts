@@ -25,9 +25,10 @@ export function laterParts(earlier: unknown, typed: unknown, draft: unknown): un
   const written = overlaid(earlier, typed);
   if (written === undefined) return canonical(draft);
   const parts = {};
-  for (const [key, value] of Object.entries(typed)) {
-    const former = fieldOf(earlier, key);
-    if (written.has(key) || value !== former) setField(parts, key, laterParts(former, value, fieldOf(draft, key)));
+  for (const key of written.names) {
+    const field = fieldOf(draft, key);
+    const isWhole = written.wholes.includes(key);
+    setField(parts, key, isWhole ? canonical(field) : laterParts(fieldOf(earlier, key), ownField(typed, key), field));
   }
   return parts;
 }
@@ -36,26 +37,27 @@ export function laterParts(earlier: unknown, typed: unknown, draft: unknown): un
 export function restoreLaterValues(versions: Versions): void {
   const { earlier, typed, before, after } = versions;
   if (typed === earlier || !isObject(typed) || !isObject(after)) return;
-  for (const key of overlaid(earlier, typed) ?? []) {
+  for (const key of overlaid(earlier, typed)?.names ?? []) {
     const value = ownField(typed, key);
     if (typeof value === 'object') restoreLaterValues(versionsOf(versions, key));
     else if (value !== undefined && fieldOf(before, key) === value) setField(after, key, value);
   }
 }
 
-/** The keys that lead to a value of a later call that the edit has lost. The edit may add to such a value, unless it is a replaced list. */
+/** The keys that lead to a value of a later call that the edit has lost. The edit may add to such a value, unless the call replaces it whole. */
 export function undoneCall(versions: Versions): readonly string[] | undefined {
   const { earlier, typed, before, after } = versions;
-  if (typed === earlier) return undefined;
-  if (Array.isArray(typed) && isReplaced(earlier, typed)) return sameJson(before, after) ? undefined : [];
+  if (typed === earlier || sameJson(before, after)) return undefined;
+  if (Array.isArray(typed) && isReplaced(earlier, typed)) return [];
   if (!isObject(typed) || Object.keys(typed).length === 0) {
     const added = Array.isArray(typed) && Array.isArray(earlier) ? addedItems(earlier, typed) : typed;
     return contains(before, added) && !contains(after, added) ? [] : undefined;
   }
-  const written = overlaid(earlier, typed);
+  const wholes = overlaid(earlier, typed)?.wholes ?? [];
   for (const key of Object.keys(typed)) {
     const field = versionsOf(versions, key);
-    const keys = undoneCall(written?.has(key) && isRepeat(field) ? { ...field, earlier: undefined } : field);
+    if (wholes.includes(key) && !sameJson(field.before, field.after)) return [key];
+    const keys = undoneCall(field);
     if (keys !== undefined) return [key, ...keys];
   }
   return undefined;
@@ -65,11 +67,6 @@ export function undoneCall(versions: Versions): readonly string[] | undefined {
 function addedItems(earlier: readonly unknown[], typed: readonly unknown[]): readonly unknown[] {
   const added = typed.filter((item) => !earlier.includes(item));
   return added.length > 0 || typed.some(isObject) ? added : typed;
-}
-
-/** Whether a call has replaced a whole object by an equal one. */
-function isRepeat({ earlier, typed }: Versions): boolean {
-  return isObject(typed) && overlaid(earlier, typed) === undefined && sameJson(typed, earlier);
 }
 
 function contains(whole: unknown, part: unknown): boolean {

@@ -87,13 +87,17 @@ export class SecurityContext extends Fluent<V1SecurityContext> {
   /** Drops capabilities; `'ALL'` drops all. Repeated calls append. */
   dropCapabilities(...names: readonly string[]): this {
     const { capabilities } = this.state.fields;
-    return this.with({ capabilities: { ...capabilities, drop: [...(capabilities?.drop ?? []), ...names] } });
+    return this.with({
+      capabilities: this.overlay(capabilities ?? {}, { drop: [...(capabilities?.drop ?? []), ...names] }),
+    });
   }
 
   /** Adds capabilities, such as `'NET_BIND_SERVICE'`. Repeated calls append. */
   addCapabilities(...names: readonly string[]): this {
     const { capabilities } = this.state.fields;
-    return this.with({ capabilities: { ...capabilities, add: [...(capabilities?.add ?? []), ...names] } });
+    return this.with({
+      capabilities: this.overlay(capabilities ?? {}, { add: [...(capabilities?.add ?? []), ...names] }),
+    });
   }
 
   /** Seccomp profile: which system calls are allowed. */
