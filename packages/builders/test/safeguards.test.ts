@@ -131,6 +131,41 @@ it('keeps the checksum that running pods have', () => {
   expect(checksumOf(web.restartOnChange(config))).toBe('af00dc162b63d53c');
 });
 
+it.each([
+  ['a Secret without data', new Secret('db'), '1bcb3f15b0cd8765'],
+  ['an empty record', new Secret('db').data({}), '1bcb3f15b0cd8765'],
+  ['a key after an empty record', new Secret('db').data({}).data('a', 'b'), '77f035a83a9b8f8c'],
+  [
+    'an empty record and an edit that sets empty data',
+    new Secret('db').data({}).merge({ data: {} }),
+    'ae0ea911e608f67d',
+  ],
+  [
+    'an empty record and an edit that fills missing data',
+    new Secret('db').data({}).edit((draft) => void (draft.data ??= { a: 'Yg==' })),
+    '77f035a83a9b8f8c',
+  ],
+  ['a lifted Secret with empty data', Secret.from({ metadata: { name: 'db' }, data: {} }), 'ae0ea911e608f67d'],
+  [
+    'an empty record on lifted empty data',
+    Secret.from({ metadata: { name: 'db' }, data: {} }).data({}),
+    'ae0ea911e608f67d',
+  ],
+  [
+    'an empty record on a lifted Secret without data',
+    Secret.from({ metadata: { name: 'db' } }).data({}),
+    '1bcb3f15b0cd8765',
+  ],
+  ['an empty ConfigMap', new ConfigMap('db').data({}), '1bcb3f15b0cd8765'],
+  [
+    'a ConfigMap with strings and bytes',
+    new ConfigMap('db').data({ z: '1', a: '2' }).binaryData('b', new Uint8Array([255])),
+    '87104beaaa57b3dc',
+  ],
+])('keeps the checksum that running pods have for %s', (_, content, checksum) => {
+  expect(checksumOf(web.restartOnChange(content))).toBe(checksum);
+});
+
 describe('an empty list that means "all"', () => {
   const metadata = { name: 'a' };
   const rules = [{ apiGroups: [''], resources: ['secrets'], verbs: ['get'], resourceNames: [] }];

@@ -7,13 +7,21 @@ import { contentHash } from '../values/content-hash.ts';
 
 type Content = Readonly<Partial<Record<'data' | 'binaryData' | 'stringData', Readonly<Record<string, string>>>>>;
 
+interface Config {
+  unchecked(): Content;
+  /** A Secret has it, also one from another copy of this package. */
+  hashedContent?(): Content;
+}
+
 export const checksumAnnotation = 'checksum/config';
 
 const annotationsPath = ['spec', 'template', 'metadata', 'annotations'];
 
 /** The hash of `configs`, added to the hash `before`. */
-export function configChecksum(before: string, configs: readonly Content[]): string {
-  const contents = configs.map((config) => ({ data: storedData(config), binaryData: config.binaryData }));
+export function configChecksum(before: string, configs: readonly Config[]): string {
+  const contents = configs
+    .map((config) => config.hashedContent?.() ?? config.unchecked())
+    .map((content) => ({ data: storedData(content), binaryData: content.binaryData }));
   return contentHash(before + JSON.stringify(contents));
 }
 
