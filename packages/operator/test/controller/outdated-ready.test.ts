@@ -1,5 +1,5 @@
 /** `Ready` does not claim a generation whose reconcile has not confirmed it. */
-import { ConfigMap } from '@k8sop/builders';
+import { ConfigMap, PersistentVolumeClaim } from '@k8sop/builders';
 import { Condition, Conditions, customResource, type HandlerContext, Operator, Type } from '@k8sop/operator';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { describe, expect, it, vi } from 'vitest';
@@ -45,10 +45,24 @@ describe('while reconciles fail', () => {
     expect(await readyAfter(t, 0)).toMatchObject({ status: 'True', observedGeneration: 3 });
   });
 
+  it('the verdict on a single child with a reason of its own is withdrawn', async () => {
+    const ofClaim = async (ctx: Ctx) => Condition.readyAs(await ctx.apply(new PersistentVolumeClaim(ctx.name, '1Gi')));
+    await using t = await testOperator(failingIf(isTooLarge, ofClaim).owns(PersistentVolumeClaim), { workloads: true });
+    await readyAfter(t, 1);
+    await t.until(App, 'shop', ({ status }) => status?.conditions?.[0]?.status === 'True');
+    expect(await readyAfter(t, 2)).toMatchObject({ status: 'Unknown', reason: 'ReconcileFailed' });
+  });
+
   it('a Ready that the handler has worded stays', async () => {
     await using t = await testOperator(failingIf(isTooLarge, async () => Condition.ready(true, 'Restored')));
     await readyAfter(t, 1);
     expect(await readyAfter(t, 2)).toMatchObject({ status: 'True', observedGeneration: 1 });
+  });
+
+  it("a Ready of the handler's with a reserved reason is withdrawn", async () => {
+    await using t = await testOperator(failingIf(isTooLarge, async () => Condition.ready(true, 'Exists')));
+    await readyAfter(t, 1);
+    expect(await readyAfter(t, 2)).toMatchObject({ status: 'Unknown', reason: 'ReconcileFailed' });
   });
 
   it('the verdict on the same generation stays', async () => {

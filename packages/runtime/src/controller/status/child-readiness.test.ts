@@ -41,14 +41,14 @@ it.each([
   [builtIn('v1', 'PersistentVolumeClaim'), 'False Pending PersistentVolumeClaim x is pending'],
   [
     builtIn('v1', 'PersistentVolumeClaim', { status: { phase: 'Bound' } }),
-    'True Bound PersistentVolumeClaim x is bound',
+    'True ChildrenReady PersistentVolumeClaim x is bound',
   ],
   [builtIn('v1', 'ConfigMap'), 'True Exists ConfigMap x exists'],
   [builtIn('v1', 'Service'), 'True Exists Service x exists'],
   [builtIn('v1', 'Service', balanced), 'False Pending Service x has no load balancer address yet'],
   [
     builtIn('v1', 'Service', { ...balanced, status: { loadBalancer: { ingress: [{}] } } }),
-    'True Provisioned Service x has a load balancer address',
+    'True ChildrenReady Service x has a load balancer address',
   ],
   [builtIn('serving.knative.dev/v1', 'Service'), 'False Pending Service x has no Ready condition yet'],
   [child('Deployment', { replicas: 3 }, deployed), 'True RolledOut Deployment web has 3 of 3 pods available'],
@@ -102,12 +102,12 @@ it.each([
   ],
   [child('ReplicaSet', { replicas: 3 }, deployed), 'True RolledOut ReplicaSet web has 3 of 3 pods available'],
   [crd(), 'False Pending CustomResourceDefinition x is not established yet'],
-  [crd({ type: 'Established', status: 'True' }), 'True Established CustomResourceDefinition x is established'],
+  [crd({ type: 'Established', status: 'True' }), 'True ChildrenReady CustomResourceDefinition x is established'],
   [
     crd({ type: 'NamesAccepted', status: 'False', reason: 'KindConflict', message: '"Queue" is in use' }),
     'False KindConflict CustomResourceDefinition x is not established: "Queue" is in use',
   ],
-  [apiService({ status: 'True', reason: 'Passed', message: 'ok' }), 'True Passed APIService x: ok'],
+  [apiService({ status: 'True', reason: 'Passed', message: 'ok' }), 'True ChildrenReady APIService x: ok'],
   [apiService({ status: 'False', reason: 'MissingEndpoints' }), 'False MissingEndpoints APIService x: False'],
   [
     builtIn('v1', 'Pod', { status: { phase: 'Failed', reason: 'Evicted', message: 'low on memory' } }),
@@ -116,7 +116,7 @@ it.each([
   [builtIn('v1', 'Pod', { status: { phase: 'Failed' } }), 'False PodFailed Pod x has failed'],
   [
     builtIn('v1', 'Pod', { spec: { restartPolicy: 'Never' }, status: { phase: 'Succeeded' } }),
-    'True Complete Pod x is complete',
+    'True ChildrenReady Pod x is complete',
   ],
   [builtIn('v1', 'Pod', { status: { phase: 'Succeeded' } }), 'False Pending Pod x has no Ready condition yet'],
   [
@@ -128,8 +128,8 @@ it.each([
     certificate([{ type: 'Ready', status: 'False', reason: 'Issuing', message: 'waits for the issuer' }]),
     'False Issuing Certificate c: waits for the issuer',
   ],
-  [certificate([{ type: 'Ready', status: 'True' }]), 'True Ready Certificate c: True'],
-  [certificate([{ type: 'Ready', status: 'True', observedGeneration: 2 }]), 'True Ready Certificate c: True'],
+  [certificate([{ type: 'Ready', status: 'True' }]), 'True ChildrenReady Certificate c: True'],
+  [certificate([{ type: 'Ready', status: 'True', observedGeneration: 2 }]), 'True ChildrenReady Certificate c: True'],
   [
     certificate([{ type: 'Ready', status: 'True', observedGeneration: 1 }]),
     'False Pending Certificate c has not reported on its generation 2 yet',
