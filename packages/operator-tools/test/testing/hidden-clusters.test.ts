@@ -60,6 +60,35 @@ it("rejects a handler's connection to a server of that kubeconfig, and not the t
   await expect(createNamespace(kubeconfig, new AbortController().signal)).resolves.toBeUndefined();
 });
 
+it('hides KUBECONFIG until the last of two concurrent tests ends', async () => {
+  const connecting = () => reconciled(({ signal }) => createNamespace(kubeconfig, signal));
+  const [first, second] = await Promise.all([connecting(), connecting()]);
+  await first[Symbol.asyncDispose]();
+  const between = process.env['KUBECONFIG'];
+  await second[Symbol.asyncDispose]();
+  for (const { error } of [first, second]) expect(String(error)).toContain('an operator under test may not connect');
+  expect(between).toContain('use ctx.client.kubeconfig()');
+  expect(process.env['KUBECONFIG']).toBe(kubeconfig);
+});
+
+const ofTheTest = join(directory, 'of-the-test');
+
+it.each([
+  ['leaves its value', () => ofTheTest, ofTheTest],
+  ['restores the value that it found', (found: string) => found, kubeconfig],
+])('guards the next test after a test sets KUBECONFIG and %s', async (_, valueAfter, expected) => {
+  const first = await reconciled(async () => {});
+  const found = String(process.env['KUBECONFIG']);
+  process.env['KUBECONFIG'] = ofTheTest;
+  await first[Symbol.asyncDispose]();
+  process.env['KUBECONFIG'] = valueAfter(found);
+  {
+    await using next = await reconciled(({ signal }) => createNamespace(kubeconfig, signal));
+    expect(String(next.error)).toContain('an operator under test may not connect');
+  }
+  expect(process.env['KUBECONFIG']).toBe(expected);
+});
+
 it("gives a handler the test's cluster through ctx.client.kubeconfig()", async () => {
   await using t = await reconciled(async ({ client, signal }) => {
     const own = join(directory, 'own');
