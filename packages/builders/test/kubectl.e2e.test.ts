@@ -169,7 +169,7 @@ list:\n${list.map((value) => `- ${value}\n`).join('')}`;
       const spec = {
         values,
         nested: values.map((value) => ({ value })),
-        keys: Object.fromEntries(values.map((value) => [`${value}.`, 1])),
+        keys: Object.fromEntries(values.map((value) => [`.${value}`, 1])),
       };
       const object = { apiVersion: 'example.com/v1', kind: 'Thing', metadata: { name: 'a' }, spec };
       const { stdout } = await kubectl.run(`label --local -f - a=b -o ${format}`.split(' '), JSON.stringify(object));

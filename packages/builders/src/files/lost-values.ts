@@ -1,4 +1,4 @@
-/** Finds the values of a YAML document that reading it loses: those of duplicate keys, and the last digits of large integers. */
+/** Finds the values of a YAML document that reading it loses: those of duplicate and merged keys, and the last digits of large integers. */
 import type * as Yaml from 'yaml';
 import type { YamlLibrary } from './yaml-library.ts';
 import { problemAt, type YamlProblem } from './yaml-problem.ts';
@@ -18,6 +18,38 @@ export function duplicateKeys({ isScalar, visit }: YamlLibrary, document: Yaml.D
     },
   });
   return found;
+}
+
+/** The first key that a later `<<` of its map sets too. kubectl lets the merge win, and the parser the key. Expand the aliases first. */
+export function keyBeforeMerge(yaml: YamlLibrary, document: Yaml.Document): YamlProblem | undefined {
+  let found: YamlProblem | undefined;
+  yaml.visit(document, {
+    Map(_, { items }) {
+      const earlier = new Set<unknown>();
+      for (const pair of items) {
+        const keys = keysOf(yaml, pair);
+        if (isMerge(yaml, pair) && keys.some((key) => earlier.has(key)))
+          found ??= problemAt(
+            pair.key as Yaml.Node,
+            'this << sets a key that the lines above it have set, and YAML readers disagree on which value wins; move it to the top of its map',
+          );
+        for (const key of keys) earlier.add(key);
+      }
+    },
+  });
+  return found;
+}
+
+function isMerge({ isScalar }: YamlLibrary, { key }: Yaml.Pair): boolean {
+  return isScalar(key) && key.type === 'PLAIN' && key.source === '<<';
+}
+
+/** The keys that a pair, a map, or a list of maps sets. */
+function keysOf(yaml: YamlLibrary, node: unknown): readonly unknown[] {
+  if (yaml.isCollection(node)) return node.items.flatMap((item) => keysOf(yaml, item));
+  if (!yaml.isPair(node)) return [];
+  if (isMerge(yaml, node)) return keysOf(yaml, node.value);
+  return yaml.isScalar(node.key) ? [node.key.value] : [];
 }
 
 /** The integers that JavaScript prints with other digits. */

@@ -4,7 +4,7 @@ import { kubectlYaml } from '../values/kubectl-yaml.ts';
 import { nestsDeeperThan } from '../values/nesting.ts';
 import { expandAliases } from './expand-aliases.ts';
 import { FileError } from './file-error.ts';
-import { duplicateKeys, roundedIntegers } from './lost-values.ts';
+import { duplicateKeys, keyBeforeMerge, roundedIntegers } from './lost-values.ts';
 import type { YamlLibrary } from './yaml-library.ts';
 import { characterProblem, problemAt, type YamlProblem, yamlProblem } from './yaml-problem.ts';
 
@@ -37,7 +37,9 @@ export function* parseYaml(yaml: YamlLibrary, text: string, listeners: LostValue
     if (onDuplicateKey) for (const one of duplicateKeys(yaml, document)) onDuplicateKey(one.message, lineOf(one));
     if (onRoundedInteger) for (const one of roundedIntegers(yaml, document)) onRoundedInteger(one.message, lineOf(one));
     reject(expandAliases(yaml, document));
-    yield valueOf(document, reject);
+    const value = valueOf(document, reject);
+    reject(keyBeforeMerge(yaml, document));
+    yield value;
   }
 }
 

@@ -48,7 +48,7 @@ const explanations: Partial<Record<Yaml.ErrorCode, string>> = {
 /** The first problem of a document; undefined if there is none. */
 export function yamlProblem(yaml: YamlLibrary, document: Yaml.Document, text: string): YamlProblem | undefined {
   const [error] = document.errors;
-  const problem = error === undefined ? collectionAsKey(yaml, document) : syntaxProblem(error);
+  const problem = error === undefined ? strangeKey(yaml, document) : syntaxProblem(error);
   return problem && { ...problem, message: causeIn(lineAt(text, problem.offset)) ?? problem.message };
 }
 
@@ -63,12 +63,14 @@ function syntaxProblem({ code, pos: [offset] }: Yaml.YAMLParseError): YamlProble
   };
 }
 
-/** The parser accepts such a key, and kubectl rejects it. */
-function collectionAsKey({ isCollection, visit }: YamlLibrary, document: Yaml.Document): YamlProblem | undefined {
+/** kubectl rejects a collection as a key. A key that begins with an invisible character looks indented, and silently lands in another map. */
+function strangeKey({ isCollection, isScalar, visit }: YamlLibrary, document: Yaml.Document): YamlProblem | undefined {
   let found: YamlProblem | undefined;
   visit(document, {
     Pair(_, { key }) {
       if (isCollection(key)) found ??= problemAt(key, 'a key must be a string');
+      if (isScalar(key) && key.type === 'PLAIN' && /^\s/.test(key.source ?? ''))
+        found ??= problemAt(key, 'a key begins with a space');
     },
   });
   return found;

@@ -36,6 +36,11 @@ it.each([
   ['UTF-16', Buffer.from(`\ufeff${config}`, 'utf16le'), 'is not UTF-8 text; save it as UTF-8'],
   ['lines that end with CR', config.replaceAll('\n', '\r'), 'line 1: a line ends with CR alone'],
   ['no-break spaces', config.replaceAll(' ', '\u00a0'), 'line 1: this line has the invisible character U+00A0'],
+  [
+    'one line that no-break spaces indent',
+    config.replace('contexts:', '\u00a0\u00a0as: viewer\ncontexts:'),
+    'line 7: this line has the invisible character',
+  ],
   ['a token that begins with *', config.replace('hunter2', '*hunter2'), 'line 6: an alias has no anchor'],
   ['a token that begins with |', config.replace('hunter2', '|hunter2'), 'line 6: this is not valid YAML'],
   [
