@@ -231,14 +231,14 @@ describe.concurrent('k8sop deploy', () => {
     });
   });
 
-  it('reports what handlers skip under ctx.planning and a role without children, and needs no consent', async () => {
+  it('reports what handlers skip under ctx.planning, and needs no consent', async () => {
     await using t = await startCluster();
     await t.kubectl.run(['create', 'configmap', 'main']);
     const skipper = join(import.meta.dirname, 'fixtures/skipping-operator.ts');
     expect(await t.run('deploy', skipper, '--image=skipper:1', '--no-build')).toMatchObject({
       code: 0,
       out: expect.stringMatching(/no changes seen\n +Not simulated: .* for 1 object\./),
-      err: expect.stringMatching(/^k8sop deploy: warning: the role allows no children.*\n$/),
+      err: '',
     });
   });
 

@@ -32,7 +32,7 @@ it('k8sop manifests moves the webhook port', async () => {
   expect(stderr).toBe('');
 }, 60_000);
 
-it('k8sop manifests warns if versions differ and have no conversion', async () => {
+it('k8sop manifests fails if versions differ and have no conversion', async () => {
   const file = await write(
     'lossy.mjs',
     `import { customResource, Operator, Type } from ${url('packages/k8sop/src/index.ts')};
@@ -41,10 +41,7 @@ const Store = customResource({ group: 'example.com', version: 'v2', kind: 'Store
 export const operator = Operator.for(Store).reconcile(() => {});`,
   );
   const { code, stderr } = await k8sop('manifests', file, '--image', 'x:1');
-  expect([code, stderr]).toEqual([
-    0,
-    expect.stringMatching(/warning: stores.example.com: v2 lacks .spec.storage.*up and down/),
-  ]);
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/CRD_VERSION +v2 lacks .spec.storage.*up and down/)]);
 }, 60_000);
 
 it('k8sop dev passes the samples through the webhooks, and prints why one is rejected', async () => {
