@@ -57,11 +57,13 @@ function otherMembers(place: string, ours: JsonObject, theirs: JsonObject): read
 
 /** The keys of the ports that have the name of one of ours, and another number or protocol. */
 function otherPorts(ours: readonly JsonObject[], theirs: readonly JsonObject[]): readonly string[] {
-  const isAlternative = (other: JsonObject): boolean =>
-    portName(other) !== undefined &&
-    ours.some((one) => portName(one) === portName(other)) &&
-    !ours.some((one) => portKey(one) === portKey(other));
-  return theirs.filter(isAlternative).map(portKey);
+  const moved = theirs.filter((other) => {
+    const namesakes = ours.filter((one) => portName(one) !== undefined && portName(one) === portName(other));
+    return namesakes.length > 0 && !namesakes.some((one) => portKey(one) === portKey(other));
+  });
+  const keys = moved.map(portKey);
+  // A port that has moved to the key of another of ours would be merged with that one, and give it its `targetPort`.
+  return ours.some((one) => keys.includes(portKey(one))) ? [] : keys;
 }
 
 function portKey({ port, containerPort, protocol = 'TCP' }: JsonObject): string {
