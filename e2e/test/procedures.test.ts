@@ -135,6 +135,9 @@ describe.concurrent('the commands of the manual', () => {
     await using t = await openProject();
     await t.paste(deploying('| kubectl apply'));
     await t.paste(createShop);
+    // A simulated pod runs no code, and a local process starts only if no pod is ready.
+    await t.paste('kubectl scale deployment shop --namespace shop --replicas 0');
+    await t.paste('kubectl rollout status deployment shop --namespace shop');
     const failing = shopOperator({ FAILS: 'true' }) as Parameters<typeof RunningOperator.launch>[1];
     await using _running = RunningOperator.launch(t.kubeconfig, failing.probes(false));
     const events = procedure('how-to/alerts.md', 'kubectl get events');

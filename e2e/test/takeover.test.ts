@@ -140,8 +140,9 @@ it('replaces an operator and gives way to it again, with no pod template changed
   const { status } = await api.create(`${system}/serviceaccounts/cache-operator/token`, { spec: {} });
   const cluster = { server: plane.access.url, 'certificate-authority-data': btoa(plane.access.ca) };
   await writeFile(`${plane.kubeconfig}-operator`, kubeconfigText(cluster, (status as { token: string }).token));
+  vi.stubEnv('KUBERNETES_SERVICE_HOST', '127.0.0.1'); // this process stands in for the deployed pod
   await using successor = RunningOperator.launch(`${plane.kubeconfig}-operator`, operator.probes(false));
-  await successor.log.logged(({ msg }) => msg === 'lease: another replica holds it');
+  await successor.log.logged(({ msg }) => msg === 'lease: another replica holds it').finally(vi.unstubAllEnvs);
 
   // The old webhooks go, and then the predecessor stops.
   await run(step('> old-webhooks.yaml'));
