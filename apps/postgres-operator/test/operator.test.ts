@@ -89,6 +89,7 @@ it('gives no password for a role whose database was renamed', async () => {
 
 it.each([
   ['dropped', `drop database ${id(name)}`, []],
+  ['renamed', `alter database ${id(name)} rename to archive`, [{ datallowconn: true }]],
   ['closed', `alter database ${id(name)} allow_connections false`, [{ datallowconn: false }]],
 ])('reports a database that someone has %s, and leaves it so until it is restored', async (_, statement, left) => {
   await using t = await testOperator(operator, options);
