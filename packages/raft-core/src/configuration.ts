@@ -85,17 +85,6 @@ export function isUuid(value: string): boolean {
   return /^[0-9A-Za-z._-]{1,64}$/.test(value);
 }
 
-/** Equal membership, order ignored because lists are sorted. */
-export function equalConfigurations(a: Configuration, b: Configuration): boolean {
-  return (
-    a.autoLeave === b.autoLeave &&
-    equalMembers(a.voters, b.voters) &&
-    equalMembers(a.outgoing, b.outgoing) &&
-    equalMembers(a.learners, b.learners) &&
-    equalMembers(a.learnersNext, b.learnersNext)
-  );
-}
-
 /** The simple configuration with these members, sorted; the usual argument of `bootstrap`. */
 export function configurationOf(voters: readonly Member[], learners: readonly Member[] = []): Configuration {
   return { ...emptyConfiguration, voters: sortedById(voters), learners: sortedById(learners) };
@@ -167,10 +156,6 @@ function listsOf(configuration: Configuration): readonly (readonly Member[])[] {
 function find(members: readonly Member[], id: NodeId): Member | undefined {
   for (const member of members) if (member.id === id) return member;
   return undefined;
-}
-
-function equalMembers(a: readonly Member[], b: readonly Member[]): boolean {
-  return a.length === b.length && a.every((member, i) => member.id === b[i]?.id && member.uuid === b[i]?.uuid);
 }
 
 function listProblem(members: readonly Member[]): string | undefined {
