@@ -292,7 +292,9 @@ describe('.merge() of a keyed list', () => {
     ['x', 'abcx'],
     ['xy', 'abcxy'],
     ['ax', 'abcx'],
-    ['xc', 'xabc'],
+    ['xc', 'abxc'],
+    ['xyb', 'axybc'],
+    ['cxa', 'bcxa'],
     ['bxc', 'abxc'],
     ['xay', 'xabcy'],
     ['ca', 'bca'],
@@ -312,9 +314,21 @@ describe('.merge() of a keyed list', () => {
     expect(orderOf([{ name: 'a', value: '$(c)' }])).toBe('abc');
   });
 
+  it('keeps a new variable behind one to which it refers, if the patch does not name that one', () => {
+    expect(orderOf([{ name: 'x', value: '$(a)' }, { name: 'c' }])).toBe('abxc');
+  });
+
   it('rejects a new variable that would precede one to which it refers', () => {
-    const url = { name: 'x', value: '$(a)' };
-    expect(() => orderOf([url, { name: 'c' }])).toThrow("list { name: 'a' } before { name: 'x' } in the patch");
-    expect(orderOf([{ name: 'a' }, url, { name: 'c' }])).toBe('axbc');
+    const url = { name: 'x', value: '$(c)' };
+    expect(() => orderOf([url, { name: 'b' }])).toThrow("list { name: 'c' } before { name: 'x' } in the patch");
+    expect(orderOf([{ name: 'c' }, url, { name: 'b' }])).toBe('acxb');
+  });
+
+  it('puts a new variable behind that of a later call', () => {
+    const { env } = app
+      .merge({ env: [{ name: 'a', value: '1' }] })
+      .env('b', '$(a)')
+      .toJSON();
+    expect(env?.map(({ name }) => name)).toEqual(['b', 'a']);
   });
 });
