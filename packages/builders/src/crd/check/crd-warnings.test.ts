@@ -44,12 +44,17 @@ it.each(['x-[\\s\\S]*', 'x-.*'])(
   },
 );
 
-it.each<[string, TSchema, RegExp]>([
-  ['a rule on Raw()', immutable(Raw()), /^CRD_CEL .*without a type/],
-  ['a rule on a list of Raw()', immutable(Type.Array(Raw())), /^CRD_CEL .*without a type/],
-  ['a key pattern on Raw()', Type.Record(Type.String({ pattern: '^a' }), Raw()), /^CRD_CEL .*without a type/],
-])('.warnings names %s', (_, field, message) => {
-  expect(messagesOf(field)).toEqual([expect.stringMatching(message)]);
+it.each<[string, TSchema]>([
+  ['a rule on Type.Unknown()', immutable(Type.Unknown())],
+  ['a rule on Raw()', immutable(Raw())],
+  ['a rule on a list of Raw()', immutable(Type.Array(Raw()))],
+  ['a key pattern on Raw()', Type.Record(Type.String({ pattern: '^a' }), Raw())],
+])('rejects %s, as the API server does', (_, field) => {
+  expect(() => kindWith(field)).toThrow(/CRD_TYPE .*without a type; give them a type/);
+});
+
+it('accepts a rule on an object of any shape', () => {
+  expect(messagesOf(immutable(Type.Object({}, { additionalProperties: true })))).toEqual([]);
 });
 
 it.each<[string, TSchema]>([
