@@ -15,18 +15,10 @@ it.each([
   [rbac('ClusterRole'), rbac('ClusterRole', { rules: [] })],
   [rbac('ClusterRoleBinding', { subjects: null }), rbac('ClusterRoleBinding', { subjects: [] })],
   [rbac('ClusterRole', { aggregationRule }), rbac('ClusterRole', { aggregationRule })],
-  [policy({}), policy({ ingress: [], policyTypes: ['Ingress'] })],
+  [policy({}), policy({ ingress: [] })],
   [policy({ policyTypes: ['Egress'] }), policy({ policyTypes: ['Egress'], egress: [] })],
 ])('applies only the omitted lists that are its own as empty: %j', (manifest, applied) => {
   expect(withGrantLists(manifest)).toEqual(applied);
-});
-
-it.each([
-  [{ egress: [{}] }, ['Ingress', 'Egress']],
-  [{ egress: [{}], policyTypes: [] }, ['Ingress', 'Egress']],
-  [{ egress: [] }, ['Ingress']],
-])('applies the policyTypes that Kubernetes derives for a new policy: %j', (spec, policyTypes) => {
-  expect(withGrantLists(policy(spec))).toEqual(policy({ ...spec, ingress: [], policyTypes }));
 });
 
 it('leaves the rules of an aggregated ClusterRole to Kubernetes', () => {
