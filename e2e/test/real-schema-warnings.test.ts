@@ -77,13 +77,21 @@ it('prunes null in Raw(), unless it is nullable', async () => {
   expect((await create({ raw: null, nullable: null })).body['spec']).toEqual({ nullable: null });
 });
 
-it.each<[string, TSchema, boolean]>([
-  ['a rule on Raw()', immutable(Raw()), true],
-  ['a rule on a list of Raw()', immutable(Type.Array(Raw())), true],
-  ['a key pattern on Raw()', Type.Record(Type.String({ pattern: '^a' }), Raw()), true],
-  ['a rule on an open object', immutable(Type.Object({}, { additionalProperties: true })), false],
-])('warns of %s exactly if the API server rejects the CRD', async (_, field, isRejected) => {
-  const Chart = customResource({ group, version: 'v1', kind: 'Chart', spec: Type.Object({ field }) });
-  const { status } = await api.send('POST', `${crds}?dryRun=All`, Chart.crd());
-  expect([status !== 201, Chart.warnings.length > 0]).toEqual([isRejected, isRejected]);
+const chartWith = (field: TSchema) =>
+  customResource({ group, version: 'v1', kind: 'Chart', spec: Type.Object({ field }) });
+
+it.each<[string, TSchema, string]>([
+  ['a rule on Raw()', Raw(), 'self == oldSelf'],
+  ['a rule on a list of Raw()', Type.Array(Raw()), 'self == oldSelf'],
+  ['a key pattern on Raw()', Type.Record(Type.String(), Raw()), "self.all(key, key.matches('^a'))"],
+])('rejects %s, as the API server does', async (_, field, rule) => {
+  expect(() => chartWith(withRules(field, cel(rule)))).toThrow('without a type');
+  const marked = JSON.stringify(chartWith({ ...field, title: 'rule' }).crd());
+  const crd = JSON.parse(marked.replace('"title":"rule"', `"x-kubernetes-validations":${JSON.stringify([{ rule }])}`));
+  expect((await api.send('POST', `${crds}?dryRun=All`, crd)).status).toBe(422);
+});
+
+it('accepts a rule on an open object, as the API server does', async () => {
+  const Chart = chartWith(immutable(Type.Object({}, { additionalProperties: true })));
+  expect((await api.send('POST', `${crds}?dryRun=All`, Chart.crd())).status).toBe(201);
 });
