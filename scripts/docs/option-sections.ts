@@ -25,7 +25,7 @@ const operatorGroups: readonly OptionGroup[] = [
   },
   {
     title: 'Own, watch and read other objects',
-    text: 'These calls also grant the [RBAC permissions](security.md#permissions). The guide covers [children and watches](../guide/children-and-status.md).',
+    text: 'These calls also grant the [RBAC permissions](security.md#permissions). The guide covers [children](../guide/children.md) and [watches](../guide/watches.md).',
     methods: ['owns', 'adoptExisting', 'watches', 'index', 'uses', 'source'],
   },
   {

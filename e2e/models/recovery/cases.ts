@@ -36,7 +36,6 @@ const edits =
 const workloads = { workloads: true };
 const webApps = edits('WebApp', { image: 'nginx:1', replicas: 2 }, { image: 'nginx:2', replicas: 1 });
 const patterns = 'docs/how-to/patterns.md';
-const children = 'docs/guide/children-and-status.md';
 const runTimeKinds = 'docs/how-to/run-time-kinds.md';
 const policyType = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' };
 const policy = (namespace: string, app: string) => ({
@@ -116,7 +115,7 @@ export const recoveryCases: readonly RecoveryCase[] = [
   },
   { file: 'docs/guide/first-operator.md', marker: 'Operator.for(WebApp)', scenario: webApps },
   {
-    file: children,
+    file: 'docs/guide/children.md',
     marker: 'ctx.prune(ConfigMap)',
     scenario: edits(
       'Site',
@@ -133,9 +132,13 @@ export const recoveryCases: readonly RecoveryCase[] = [
     scenario: edits('Store', { gigabytes: 1 }, { gigabytes: 2 }),
   },
   { file: patterns, marker: 'randomUUID', scenario: edits('Database', {}) },
-  { file: patterns, marker: 'PodTemplate()', scenario: edits('Broker', { override: {} }, { override: { spec: { hostname: 'a' } } }) },
   {
-    file: children,
+    file: patterns,
+    marker: 'PodTemplate()',
+    scenario: edits('Broker', { override: {} }, { override: { spec: { hostname: 'a' } } }),
+  },
+  {
+    file: 'docs/guide/watches.md',
     marker: 'SecretMissing',
     options: workloads,
     async scenario(t, { Site }) {
