@@ -47,7 +47,7 @@ describe('the commands on a real control plane', { timeout: 180_000 }, () => {
     await vi.waitUntil(() => markPodsReady().then(() => result), { timeout: 150_000, interval: 500 });
     expect(result).toEqual({ code: 0, output: expect.stringMatching(`ready +${replicas} of ${replicas} pods`) });
 
-    vi.stubEnv('POD_NAMESPACE', 'stores');
+    vi.stubEnv('POD_NAMESPACE', 'stores').stubEnv('KUBERNETES_SERVICE_HOST', '127.0.0.1'); // as in a pod; the kubeconfig takes precedence
     await using _running = RunningOperator.launch(await serviceAccountKubeconfig(), operator.probes(false));
     await api.create(stores, Store.manifest('main', { spec: {} }));
     await api.until(stores, (byName) => JSON.stringify(byName.get('main')).includes('"Applied"'));
