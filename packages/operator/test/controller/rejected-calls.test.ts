@@ -164,6 +164,26 @@ describe('ctx.apply of a Secret whose values it has applied before', () => {
   });
 });
 
+it.each<[string, (container: typeof app) => typeof app, unknown]>([
+  [
+    'inserts a variable before one with another source',
+    (one) => one.env('MODE', 'a').env('PEER', 'b').envFromField('POD', 'metadata.name'),
+    passed,
+  ],
+  ['omits a variable', (one) => one.env('MODE', 'a'), failing('would remove fields of the first')],
+])('a second apply %s', async (_, second, outcome) => {
+  const withContainer = (container: typeof app): Step => applying(new Deployment('shop').container(container));
+  await using t = await run(
+    inOrder(withContainer(app.env('MODE', 'a').envFromField('POD', 'metadata.name')), withContainer(second(app))),
+  );
+  expect(t.outcomes).toEqual([outcome]);
+});
+
+it('lets ctx.patch pass an empty status beside a label', async () => {
+  await using t = await run((ctx) => ctx.patch(ctx.resource, { status: {}, metadata: { labels: { a: 'b' } } }));
+  expect(t.outcomes).toEqual([passed]);
+});
+
 describe('a second ctx.setStatus', () => {
   const setting =
     (status: object): Step =>
@@ -171,7 +191,7 @@ describe('a second ctx.setStatus', () => {
       ctx.setStatus(status);
 
   it.each([
-    [{ phase: 'Up' }, failing('pass it again, or id: undefined'), { id: 'a' }],
+    [{ phase: 'Up' }, failing('pass it again, or id: undefined'), { id: 'a', phase: 'Up' }],
     [{ id: 'a', phase: 'Up' }, passed, { id: 'a', phase: 'Up' }],
     [{ id: undefined, phase: 'Up' }, passed, { phase: 'Up' }],
   ])('gets %o after the first has added an id', async (second, outcome, stored) => {

@@ -1,4 +1,5 @@
 /** Uses of `ctx` that would not do what they seem to. Each function throws the RuntimeError `OPTION_INVALID`, with the way out. Pure. */
+import { sameJson } from '@k8sop/builders/syntax';
 import { RuntimeError } from '../../errors.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import { refersToKind } from '../../object/owner-ref.ts';
@@ -44,6 +45,7 @@ export function assertNotIgnored(
   const ignored = patchedFields(patch as JsonObject).find(
     (field) =>
       (field.path[0] === 'status') !== (subresource === 'status') &&
+      !sameJson(field.value, {}) &&
       !isPatched(asJson(patched), field) &&
       !isPatched(asJson(read), field),
   );
