@@ -213,3 +213,17 @@ it('from() keeps its empty source ranges if an edit makes the Service a load bal
   });
   expect(codesOf(service.set('spec.type', 'LoadBalancer'))).toEqual([]);
 });
+
+describe('an edit that removes a setting of .restricted()', () => {
+  const hardened = new Deployment('web').container(new Container('app', 'app:1')).restricted();
+  const withoutSeccomp = { securityContext: { seccompProfile: null } };
+
+  it('leaves the pod hardened', () => {
+    expect(hardened.merge({ spec: { template: { spec: withoutSeccomp } } }).toJSON()).toEqual(hardened.toJSON());
+  });
+
+  it('throws for a Windows pod, which the API server would reject', () => {
+    const windows = hardened.merge({ spec: { template: { spec: { ...withoutSeccomp, os: { name: 'windows' } } } } });
+    expect(() => windows.toJSON()).toThrow(/Windows pod .* from\(hardened.unchecked\(\)\)/);
+  });
+});

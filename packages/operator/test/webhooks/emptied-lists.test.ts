@@ -34,3 +34,10 @@ it('admits an empty list of the request, also if the mutator moves its rule', as
   await using t = await testOperator(withDnsFirst, { within: '30s' });
   expect((await t.apply(policy)).spec?.egress).toHaveLength(2);
 });
+
+it('admits an empty list in place of an absent one, and still denies an emptied one beside it', async () => {
+  const all = new PolicyRule().coreApi().resources(['pods']).verbs(['get']);
+  await using t = await testOperator(withoutRoot, { within: '30s' });
+  expect((await t.apply(new Role('all').rule(all))).rules).toHaveLength(1);
+  await expect(t.apply(new Role('both').rule(all).rule(all.resourceNames(['root'])))).rejects.toThrow('empty');
+});
