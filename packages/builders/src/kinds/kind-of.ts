@@ -9,3 +9,8 @@ export function kindOf(apiVersion: string, kind: string): Kind<KubeObject> | und
   byName ??= Map.groupBy(builtInKinds, (known) => known.kind);
   return byName.get(kind)?.find((known) => known.apiVersion === apiVersion);
 }
+
+/** Whether Kubernetes does not define the kind. A Gateway is a custom resource, although its group ends in `k8s.io`. */
+export function isCustom({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): boolean {
+  return kindOf(apiVersion, kind) === undefined;
+}

@@ -8,8 +8,8 @@
  * creates `shop-app`.
  */
 import type { V1StatefulSet } from '../gen/apps/v1.ts';
-import { isCustom } from '../kinds/kind-class.ts';
 import type { KubeObject } from '../kinds/kind.ts';
+import { groupOf } from '../syntax/api-group.ts';
 
 /** ConfigMaps that each namespace gets. */
 const configMapsOfNamespace = new Set(['kube-root-ca.crt', 'openshift-service-ca.crt']);
@@ -39,12 +39,20 @@ export function isBuiltIn(kind: string, namespace: string | undefined, name: str
   }
 }
 
+/** Groups that Kubernetes serves itself: `apps`, `storage.k8s.io`; `gateway.networking.k8s.io` is none of them. */
+const builtInGroup = /^([a-z]*|([a-z]+|rbac\.authorization|flowcontrol\.apiserver|internal\.apiserver)\.k8s\.io)$/;
+
+/** Whether some operator acts on the object. The group decides, because a misspelt or removed built-in kind has no operator either. */
+export function hasOperator({ apiVersion }: KubeObject): boolean {
+  return !builtInGroup.test(groupOf(apiVersion));
+}
+
 /** Patterns for the names that `creator` creates in its namespace. `shop-*` stands for any suffix, and `data-store-#` for any ordinal. */
 export function createdNamesOf(creator: KubeObject): readonly string[] {
   const { name } = creator.metadata;
   const templates = creator.kind === 'StatefulSet' ? (creator as V1StatefulSet).spec?.volumeClaimTemplates : undefined;
   const claims = Array.isArray(templates) ? templates.map((one) => `${one?.metadata?.name ?? ''}-${name ?? ''}-#`) : [];
-  if (!isCustom(creator)) return claims;
+  if (!hasOperator(creator)) return claims;
   return [...claims, ...(name === undefined ? [] : [name, `${name}-*`]), ...mentionsOf(creator)];
 }
 

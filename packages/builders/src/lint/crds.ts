@@ -6,7 +6,7 @@ import { checkCrd } from '../crd/check/check-crd.ts';
 import { crdWarnings } from '../crd/check/crd-warnings.ts';
 import type { StructuralSchema } from '../crd/schema/structural-schema.ts';
 import { defaultValue, findUnknownFields, pruneValue, valueProblem } from '../crd/schema/structural-value.ts';
-import { isCrd } from '../kinds/kind-class.ts';
+import { isCrd } from '../kinds/is-crd.ts';
 import type { KubeObject } from '../kinds/kind.ts';
 import { definitionOf } from '../schema/definitions.ts';
 import { extraFields } from '../schema/extra-fields.ts';
