@@ -35,6 +35,11 @@ const edits =
   };
 const workloads = { workloads: true };
 const webApps = edits('WebApp', { image: 'nginx:1', replicas: 2 }, { image: 'nginx:2', replicas: 1 });
+const lateSecret: RecoveryCase['scenario'] = async (t, { Site }) => {
+  await put(t, Site, { image: 'nginx', secret: 'key' });
+  await t.apply(new Secret('key').data('key', 'x'));
+  await t.until(Deployment, 'main');
+};
 const patterns = 'docs/how-to/patterns.md';
 const runTimeKinds = 'docs/how-to/run-time-kinds.md';
 const policyType = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' };
@@ -137,17 +142,10 @@ export const recoveryCases: readonly RecoveryCase[] = [
     marker: 'PodTemplate()',
     scenario: edits('Broker', { override: {} }, { override: { spec: { hostname: 'a' } } }),
   },
+  { file: 'docs/guide/watches.md', marker: 'SecretMissing', options: workloads, scenario: lateSecret },
+  { file: 'docs/reference/reconciling.md', marker: 'SecretMissing', options: workloads, scenario: lateSecret },
   {
-    file: 'docs/guide/watches.md',
-    marker: 'SecretMissing',
-    options: workloads,
-    async scenario(t, { Site }) {
-      await put(t, Site, { image: 'nginx', secret: 'key' });
-      await t.apply(new Secret('key').data('key', 'x'));
-    },
-  },
-  {
-    file: 'docs/guide/deletion.md',
+    file: patterns,
     marker: 'last-backup',
     options: workloads,
     async scenario(t, { Database }) {
@@ -157,7 +155,7 @@ export const recoveryCases: readonly RecoveryCase[] = [
     },
   },
   { file: 'docs/concepts/reconciling.md', marker: 'const right', operator: 'right', scenario: edits('Team', {}) },
-  { file: 'docs/guide/testing.md', marker: 'Operator.for(Check)', scenario: edits('Check', {}) },
+  { file: 'docs/reference/tests.md', marker: 'Operator.for(Check)', scenario: edits('Check', {}) },
   {
     file: 'docs/guide/changing-a-kind.md',
     marker: '.owns(PersistentVolumeClaim)',

@@ -362,7 +362,7 @@ const recipes: readonly Recipe[] = [
     },
   },
   {
-    page: deletion,
+    page: patterns,
     marker: 'last-backup',
     kind: 'Database',
     firstDay: (run) => run.put({ image: 'db:1' }),
@@ -393,7 +393,7 @@ const recipes: readonly Recipe[] = [
     },
   },
   {
-    page: deletion,
+    page: patterns,
     marker: 'dashboards',
     kind: Service,
     async firstDay(run) {
