@@ -5,17 +5,17 @@ import { join } from 'node:path';
 import { procedure } from '../harness/procedure.ts';
 import type { Install } from './install.ts';
 
-/** Creates the Secret with the peers' certificate, by the commands of `docs/how-to/certificates.md`. Returns the files' folder. */
+/** Creates the Secret with the peers' certificate, by the commands of `docs/how-to/run-raft.md`. Returns the files' folder. */
 export async function createPeerCertificate(install: Install): Promise<string> {
   const cwd = await mkdtemp(join(install.cluster.scratch, 'tls-'));
-  await install.paste(procedure('how-to/certificates.md', '-keyout ca.key'), cwd);
+  await install.paste(procedure('how-to/run-raft.md', '-keyout ca.key'), cwd);
   await createPeerSecret(install, cwd);
   return cwd;
 }
 
 /** Issues a new certificate with the CA in `folder`. */
 export async function createPeerSecret(install: Install, folder: string): Promise<void> {
-  await install.paste(procedure('how-to/certificates.md', 'kubectl create secret'), folder);
+  await install.paste(procedure('how-to/run-raft.md', 'kubectl create secret'), folder);
 }
 
 export interface Membership {
@@ -65,7 +65,7 @@ export async function loseVolumes(install: Install, ...ordinals: readonly number
 
 export async function replaceDisk(install: Install, ordinal: number): Promise<void> {
   const names = { 'my-operator-1': `my-operator-${ordinal}` };
-  await install.paste(procedure('how-to/operate-replicas.md', 'kubectl delete pvc data-', names));
+  await install.paste(procedure('how-to/back-up-and-recover.md', 'kubectl delete pvc data-', names));
 }
 
 /** An ordinary deploy, which must work after every procedure. The resources are those of `install.apply()`. */

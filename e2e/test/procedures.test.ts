@@ -14,7 +14,7 @@ const operator = join(import.meta.dirname, '../../packages/cli/test/fixtures/sho
 const takeover = join(import.meta.dirname, '../takeover');
 const names = { 'my-operator': 'shop', webapp: 'shop', 'old-name': 'shop', uninstall: 'uninstall --yes' };
 const deploying = (excerpt: string): string => procedure('guide/deploying.md', excerpt, names);
-const operating = (excerpt: string): string => procedure('how-to/operate-replicas.md', excerpt, names);
+const operating = (excerpt: string): string => procedure('how-to/run-raft.md', excerpt, names);
 const sharding = (excerpt: string): string => procedure('how-to/sharding.md', excerpt);
 const shardOfDeployment = '{.metadata.namespace} {..env[?(@.name=="SHARD")].value}{"\\n"}';
 const listShards = `kubectl get deployments --all-namespaces -o jsonpath='{range .items[*]}${shardOfDeployment}{end}'`;

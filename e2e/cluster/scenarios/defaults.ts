@@ -19,7 +19,7 @@ async function hasPeerCertificate(install: Install): Promise<boolean> {
 
 /** Deletes all pods together, and waits for their successors. */
 async function deletePods(install: Install, count: number): Promise<void> {
-  await install.paste(procedure('how-to/certificates.md', 'kubectl delete pod --selector'));
+  await install.paste(procedure('how-to/run-raft.md', 'kubectl delete pod --selector app='));
   await install.settled(count);
 }
 

@@ -42,7 +42,7 @@ export const scenarios: readonly Scenario[] = [
       await install.rolledOut();
       await install.settled(3);
       assert.equal(await peerSecret(install, 'resourceVersion'), before);
-      await install.paste(procedure('how-to/certificates.md', 'kubectl delete secret'));
+      await install.paste(procedure('how-to/run-raft.md', 'kubectl delete secret'));
       await install.until('the replicas have created the Secret', () => peerSecret(install, 'annotations'));
       await deployRaft(install);
       await traffic.verify();

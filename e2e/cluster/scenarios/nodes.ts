@@ -154,7 +154,7 @@ const withRaft: Readonly<Record<string, Run>> = {
     }),
   ),
 
-  // The steps of "A node is permanently lost" in `docs/how-to/operate-replicas.md`.
+  // The steps of "A node is permanently lost" in `docs/how-to/back-up-and-recover.md`.
   'node-lost-with-volume': async (install, election) => {
     const claims = allNodes.toReversed().map((node, ordinal) => ({ node, name: `data-${install.name}-${ordinal}` }));
     await install.cluster.addLocalDisks(install.name, claims);
@@ -164,7 +164,7 @@ const withRaft: Readonly<Record<string, Run>> = {
       const uuidOf = async () => (await membership(install)).voters.find(({ id }) => id === ordinal + 1)?.uuid;
       const lost = await uuidOf();
       await loseNode(stage);
-      await install.paste(procedure('how-to/operate-replicas.md', 'kubectl taint', { NODE: stage.node }));
+      await install.paste(procedure('how-to/back-up-and-recover.md', 'kubectl taint', { NODE: stage.node }));
       await install.until('the new pod is Pending', async () => {
         const pod = (await install.pods()).find(({ metadata }) => metadata.name === name);
         return pod?.status.conditions?.some(({ type, status }) => type === 'PodScheduled' && status === 'False');

@@ -1,7 +1,6 @@
-/** The manifests that `docs/how-to/raft-manifests.md` gives to users who write their own. */
+/** The manifests that `docs/how-to/run-raft.md` gives to users who write their own. */
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
-import { codeBlocks } from '../../../scripts/docs/markdown.ts';
+import { manifestsOf } from '../../harness/procedure.ts';
 import { firstRollout } from '../database.ts';
 import { type Install, withLowCpuRequest } from '../install.ts';
 import { membership, votersRecorded } from '../raft.ts';
@@ -9,9 +8,8 @@ import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
 /** The page's YAML, with this install's names, kinds, image and variables. */
-async function manifestsOfPage({ name, env, build }: Install): Promise<string> {
-  const page = await readFile(new URL('../../../docs/how-to/raft-manifests.md', import.meta.url), 'utf8');
-  const { code } = codeBlocks(page).find(({ language }) => language === 'yaml') ?? assert.fail('the page has no YAML');
+function manifestsOfPage({ name, env, build }: Install): string {
+  const code = manifestsOf('how-to/run-raft.md', 'kind: StatefulSet');
   const variables = Object.entries(env).map(([key, value]) => `\n            - { name: ${key}, value: '${value}' }`);
   return withLowCpuRequest(code)
     .replaceAll('my-operator', name)
@@ -34,7 +32,7 @@ export const scenarios: readonly Scenario[] = [
       await cluster.addVolumes(name, 3);
       const printCrd = ['node_modules/.bin/k8sop-manifests', 'src/operators/database.ts', '--only', 'definitions'];
       await cluster.apply(await cluster.run(printCrd, { cwd: install.build.project, env: install.env }));
-      const input = await manifestsOfPage(install);
+      const input = manifestsOfPage(install);
       await cluster.run(['kubectl', 'apply', '--server-side', '--namespace', name, '-f', '-'], { input });
       await firstRollout(install);
       const before = await votersRecorded(install, 3);

@@ -8,7 +8,7 @@ import { createPeerCertificate, createPeerSecret, deployRaft, replaceDisk, voter
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
-const operating = (excerpt: string): string => procedure('how-to/operate-replicas.md', excerpt);
+const operating = (excerpt: string): string => procedure('how-to/run-raft.md', excerpt);
 
 /** The distinct values of a field of the claims. */
 async function ofClaims(install: Install, field: string): Promise<string[]> {
@@ -83,7 +83,7 @@ export const scenarios: readonly Scenario[] = [
       await createPeerCertificate(install);
       await using traffic = await Traffic.start(install);
       await sleep(5 * 60_000, undefined, { signal: install.cluster.options.signal }); // a step of the procedure
-      await install.paste(procedure('how-to/certificates.md', 'rollout restart'));
+      await install.paste(procedure('how-to/run-raft.md', 'rollout restart'));
       await install.rolledOut();
       await deployRaft(install);
       await traffic.verify();
@@ -95,10 +95,10 @@ export const scenarios: readonly Scenario[] = [
       await prepareDatabase(install, 'raft');
       await deployRaft(install);
       const stolen = await trustedCas(install, 0);
-      await install.paste(procedure('how-to/certificates.md', 'kubectl delete secret'));
+      await install.paste(procedure('how-to/run-raft.md', 'kubectl delete secret'));
       await sleep(15 * 60_000, undefined, { signal: install.cluster.options.signal }); // a step of the procedure
       await using traffic = await Traffic.start(install);
-      await install.paste(procedure('how-to/certificates.md', 'rollout restart'));
+      await install.paste(procedure('how-to/run-raft.md', 'rollout restart'));
       await install.rolledOut();
       for (const ordinal of [0, 1, 2]) {
         const trusted = await trustedCas(install, ordinal);

@@ -31,7 +31,7 @@ async function startTwoClusters(install: Install): Promise<{ earlier: string; la
   const earlier = await votersRecorded(install, 1);
   await install.uninstall();
   await install.cluster.backUp(install.name, claimOf(install, 0));
-  await install.paste(procedure('how-to/operate-replicas.md', 'kubectl delete pvc --selector'));
+  await install.paste(procedure('how-to/run-raft.md', 'kubectl delete pvc --selector'));
 
   install.flags = ['--replicas=3'];
   await deployRaft(install);

@@ -10,7 +10,7 @@ import { procedure } from '../../harness/procedure.ts';
 import { UserProject } from '../../harness/user-project.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const pages = ['how-to/operate-replicas.md', 'how-to/back-up-and-recover.md'] as const;
+const pages = ['how-to/run-raft.md', 'how-to/back-up-and-recover.md'] as const;
 const [operating, recovering] = pages;
 
 /** `kubectl` delivers the beginning of a file, and then loses its connection. `npx` runs the real command. */

@@ -56,7 +56,7 @@ export function releaseSteps(folder: () => string): void {
     expect(
       globSync('node_modules/{@k8sop/apiserver,@k8sop/cli,vitest,@k8sop/*/docs,k8sop/docs}', { cwd: image.folder }),
     ).toEqual([]);
-    const pages = ['operate-replicas.md', 'back-up-and-recover.md'].map((name) => join(checkout, 'docs/how-to', name));
+    const pages = ['run-raft.md', 'back-up-and-recover.md'].map((name) => join(checkout, 'docs/how-to', name));
     const manual = (await Promise.all(pages.map((page) => readFile(page, 'utf8')))).join('');
     const commands = Array.from(
       manual.matchAll(/(?<=kubectl exec \S+ --container operator --[\s\\]+)\w.*k8sop-raft\S* \w+/g),

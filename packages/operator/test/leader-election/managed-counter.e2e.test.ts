@@ -1,4 +1,4 @@
-/** Follows `docs/how-to/replicate-a-service.md`, with its program as three processes. */
+/** Follows "Replicate a service" in `docs/how-to/embed-raft.md`, with its program as three processes. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rename, rm } from 'node:fs/promises';

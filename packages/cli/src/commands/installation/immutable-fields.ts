@@ -26,7 +26,7 @@ export function immutableChange(installed: KubeObject, wanted: KubeObject, clust
     ...lines.map((line) => `  ${line}`),
     'To change them, delete the StatefulSet without its pods, and deploy again:',
     `  ${cluster.kubectl('delete', installed, '--cascade=orphan')}`,
-    'Existing volumes stay as they are; follow "Enlarge the volumes" in node_modules/@k8sop/operator/docs/how-to/operate-replicas.md',
+    'Existing volumes stay as they are; follow "Enlarge the volumes" in node_modules/@k8sop/operator/docs/how-to/run-raft.md',
   ].join('\n');
 }
 

@@ -27,8 +27,7 @@ export async function differingClaims(workload: KubeObject, cluster: Cluster): P
   const differs = (claim: Claim): boolean => hasOtherClass(claim, workload) || !sameQuantity(sizeOf(claim), size);
   const claims = (await claimsOf(workload, cluster)).filter(differs);
   if (claims.length === 0) return undefined;
-  const fix =
-    'to change them, follow "Enlarge the volumes" in node_modules/@k8sop/operator/docs/how-to/operate-replicas.md';
+  const fix = 'to change them, follow "Enlarge the volumes" in node_modules/@k8sop/operator/docs/how-to/run-raft.md';
   return `the pods keep claims that differ from volumeSize or storageClass: ${claims.map(describe).join(', ')}; ${fix}`;
 }
 
