@@ -62,6 +62,14 @@ export async function projectWith(packed: EmptyProject, name: string, manager = 
   return project;
 }
 
+/** Runs the command of the install page that keeps the tools out of the image. */
+export async function makeToolsDevDependencies({ folder }: EmptyProject, manager: string): Promise<void> {
+  const page = readFileSync(join(checkout, 'docs/how-to/install.md'), 'utf8');
+  const command = /^npm install -D \.\/packed\/.+/m.exec(page)?.[0];
+  if (command === undefined) throw new Error('the install page has no command that makes the tools devDependencies');
+  await runWith(manager, folder, command);
+}
+
 /** Runs shell commands that are written for npm. */
 async function runWith(manager: string, folder: string, commands: string): Promise<void> {
   const install = manager === 'npm' ? 'npm install' : `npx --yes ${packageManager} add`;
