@@ -1,5 +1,5 @@
 /** Process warnings to authors. With `K8SOP_TEST_WARNINGS=fail`, which a new project's tests set, they also fail the process. */
-import { codeOf, isDisabled } from './is-disabled.ts';
+import { isDisabled } from './is-disabled.ts';
 import { WarnedTopics } from './warned-topics.ts';
 
 /** The state is global, because a process can hold several copies of this module. */
@@ -18,9 +18,7 @@ export function emitWarningOnce(name: string, topic: string, message: string, fa
 /** It is no `DeprecationWarning`, which `--throw-deprecation` turns into a crash. */
 export function emitWarning(name: string, message: string, failsNoTest: readonly string[]): void {
   if (isDisabled(name)) return;
-  const code = codeOf(name);
-  const options = code === name ? { code } : { code, detail: `This warning has the name ${name}` };
-  globalThis.process?.emitWarning?.(message, options); // a browser has no process
+  globalThis.process?.emitWarning?.(message, { code: name }); // a browser has no process
   if (warningsFailTests() && !failsNoTest.includes(name)) failTests(name, message);
 }
 
