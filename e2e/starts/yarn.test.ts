@@ -1,0 +1,40 @@
+/** Yarn's default, Plug'n'Play, keeps packages in archives, where Node's own search for a `package.json` fails. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { EmptyProject, mustRun, type Outcome } from '../../packages/cli/test/empty-project.ts';
+
+let tool: EmptyProject;
+let project: EmptyProject;
+
+const yarn = (...args: string[]): Promise<Outcome> => project.run(join(tool.folder, 'node_modules/.bin/yarn'), ...args);
+
+beforeAll(async () => {
+  [tool, project] = await Promise.all([EmptyProject.create(), EmptyProject.create()]);
+  await mustRun(tool.folder, 'npm', 'install', '--prefer-offline', '@yarnpkg/cli-dist@4.19.0');
+  const registry = (await mustRun(tool.folder, 'npm', 'config', 'get', 'registry')).trim();
+  vi.stubEnv('YARN_NPM_REGISTRY_SERVER', registry);
+  vi.stubEnv('YARN_UNSAFE_HTTP_WHITELIST', new URL(registry).hostname);
+  vi.stubEnv('YARN_GLOBAL_FOLDER', join(tool.folder, 'cache'));
+  vi.stubEnv('YARN_ENABLE_TELEMETRY', '0');
+  const [packed] = await project.pack();
+  expect(await yarn('add', `./${packed}`, 'typescript@5.9.3')).toMatchObject({ code: 0 });
+}, 600_000);
+
+afterAll(async () => {
+  await tool[Symbol.asyncDispose]();
+  await project[Symbol.asyncDispose]();
+});
+
+it("k8sop-manifests check finds the project's TypeScript under Plug'n'Play", { timeout: 120_000 }, async () => {
+  const compilerOptions = { strict: true, module: 'nodenext', noEmit: true, skipLibCheck: true };
+  await project.write('tsconfig.json', JSON.stringify({ compilerOptions, files: ['settings.ts'] }));
+  await project.write(
+    'settings.ts',
+    `import { ConfigMap } from 'k8sop/builders';
+    export const settings = new ConfigMap('settings');
+    settings.data('mode', 'fast');`,
+  );
+  const { code, stdout, stderr } = await yarn('k8sop-manifests', 'check');
+  expect(stdout + stderr).toMatch(/settings\.ts.*has no effect/);
+  expect(code).toBe(1);
+});
