@@ -8,7 +8,7 @@ export const devUsage = `Usage: k8sop dev FILE [options]
 
 Starts a Kubernetes API server on this machine, installs the operator's CRDs, applies the samples and runs the operator.
 It prints KUBECONFIG=… for your kubectl, each admission, and each reconcile with its triggers and the values that it changed.
-The values of Secrets are masked. Saving a module, or a file of src that is no dotfile, restarts the operator, and checks
+The values of Secrets are masked. When you save a module or a file in src, the command restarts the operator. It then checks
 the types if the project has TypeScript. The operator gets the variables of your shell, and not those of k8sop.config.ts.
 A sample is applied again only when it or a CRD changes, so your edits with kubectl persist. An invalid sample is reported
 and skipped. Workloads become ready on a simulated node; no container runs.
