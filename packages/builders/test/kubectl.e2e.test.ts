@@ -132,7 +132,7 @@ describe('kubectl', () => {
 
   it('reads YAML as `k8sop-manifests import` does', async () => {
     const scalars =
-      'yes No on OFF y true ~ 0644 -0644 0o17 0X1f 0b11 089 1_000 +12 .5 1e3 1.10 1e400 010.5 0x 1:30 22:22:22 2001-01-01 = v1';
+      'yes No on OFF y true ~ 0644 -0644 0o17 0X1f 0b11 089 1_000 +12 .5 1e3 1.10 1e400 010.5 0x 1:30 22:22:22 2001-01-01 = v1 .1_ 0x10000000000000000 -0x8000000000000001';
     const list = [...scalars.split(' '), '"yes"', '!!str 1', '!!binary eWVz', '{ 0644: a, on: b }'];
     const text = `apiVersion: example.com/v1
 kind: Thing

@@ -23,19 +23,31 @@ export async function readDocuments(
   warn?: Warn,
   warnOfRounding: Warn | undefined = warn,
 ): Promise<KubeObject[]> {
-  const yaml = await loadParser();
   const name = file === '-' ? 'standard input' : file;
+  const text = await readText(file === '-' ? process.stdin : createReadStream(file)).catch((error: unknown) => {
+    throw documentError(error, name);
+  });
+  return parseDocuments(name, text, warn, warnOfRounding);
+}
+
+/** The same for the text of the file `name`. */
+export async function parseDocuments(
+  name: string,
+  text: string,
+  warn?: Warn,
+  warnOfRounding: Warn | undefined = warn,
+): Promise<KubeObject[]> {
+  const yaml = await loadParser();
   const onDuplicateKey = (message: string, line: number): void => {
     if (warn === undefined) throw new FileError(message, line);
     warn(`${name}:${line}: ${message}`);
   };
   const onRoundedInteger = (message: string, line: number): void => warnOfRounding?.(`${name}:${line}: ${message}`);
   try {
-    const text = await readText(file === '-' ? process.stdin : createReadStream(file));
     const values = [...parseYaml(yaml, text, { onDuplicateKey, onRoundedInteger })];
     return values.flatMap((value, index) => objectsOf(value, `${name}: document ${index + 1}`));
   } catch (error) {
-    throw error instanceof DocumentError ? error : new DocumentError(problemOf(error, name), { cause: error });
+    throw documentError(error, name);
   }
 }
 
@@ -46,6 +58,10 @@ async function loadParser(): Promise<typeof Yaml> {
   } catch (error) {
     throw new DocumentError("this command needs the package 'yaml': npm install --save-dev yaml", { cause: error });
   }
+}
+
+function documentError(error: unknown, name: string): DocumentError {
+  return error instanceof DocumentError ? error : new DocumentError(problemOf(error, name), { cause: error });
 }
 
 function problemOf(error: unknown, name: string): string {

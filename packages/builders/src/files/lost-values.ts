@@ -31,7 +31,7 @@ export function keyBeforeMerge(yaml: YamlLibrary, document: Yaml.Document): Yaml
         if (isMerge(yaml, pair) && keys.some((key) => earlier.has(key)))
           found ??= problemAt(
             pair.key as Yaml.Node,
-            'this << sets a key that the lines above it have set, and YAML readers disagree on which value wins; move it to the top of its map',
+            'this << sets a key that the lines above it have set, and YAML readers disagree on which value wins; write one << at the top of its map, such as <<: [*a, *b]',
           );
         for (const key of keys) earlier.add(key);
       }

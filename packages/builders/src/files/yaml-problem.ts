@@ -24,11 +24,13 @@ export function characterProblem(text: string): YamlProblem | undefined {
   return { offset, message: `this line has the character U+${code}, which YAML does not keep; ${fix}` };
 }
 
+const noComments = 'this line has a // comment, which neither JSON nor YAML has; remove it';
+
 /** Causes that a line shows better than the parser's code does. They explain an error, and reject nothing. */
 const causes = [
   [/\{\{/, 'this is a template; import the rendered manifests, such as the output of helm template'],
   [/^\s*```/, 'this line is a Markdown code fence; remove it'],
-  [/^\s*\/\//, 'this line is a // comment, which neither JSON nor YAML has; remove it'],
+  [/^\s*\/\//, noComments],
   [/^\{/, 'if this line begins another JSON object, write a line --- before it; otherwise the object is malformed'],
 ] as const;
 const invisibleCharacter = /[^\S \t\r]|\p{Cf}/u;
@@ -40,7 +42,7 @@ const explanations: Partial<Record<Yaml.ErrorCode, string>> = {
   BLOCK_AS_IMPLICIT_KEY:
     'a value contains ": ", or the next line is indented too far; quote the value, or align the line',
   MISSING_CHAR:
-    'a quote, colon, comma, dash or bracket is missing; further lines of a quoted string must be indented below its key',
+    'a quote, colon, comma, dash, bracket or the space before a # is missing; further lines of a quoted string must be indented below its key',
   MULTILINE_IMPLICIT_KEY: 'this line is no "key: value"; write a colon and a space after the key',
   TAB_AS_INDENT: 'this line is indented with a tab; use spaces',
 };
@@ -63,14 +65,17 @@ function syntaxProblem({ code, pos: [offset] }: Yaml.YAMLParseError): YamlProble
   };
 }
 
-/** kubectl rejects a collection as a key. A key that begins with an invisible character looks indented, and silently lands in another map. */
-function strangeKey({ isCollection, isScalar, visit }: YamlLibrary, document: Yaml.Document): YamlProblem | undefined {
+/** kubectl rejects a collection as a key. The other keys are the remains of a mistake, and would silently take the place of the intended key. */
+function strangeKey(yaml: YamlLibrary, document: Yaml.Document): YamlProblem | undefined {
   let found: YamlProblem | undefined;
-  visit(document, {
-    Pair(_, { key }) {
-      if (isCollection(key)) found ??= problemAt(key, 'a key must be a string');
-      if (isScalar(key) && key.type === 'PLAIN' && /^\s/.test(key.source ?? ''))
-        found ??= problemAt(key, 'a key begins with a space');
+  yaml.visit(document, {
+    Map(_, { items, flow }) {
+      for (const { key } of items) {
+        if (yaml.isCollection(key)) found ??= problemAt(key, 'a key must be a string');
+        if (!yaml.isScalar(key) || key.type !== 'PLAIN') continue;
+        if (/^[\u00a0\ufeff]/.test(key.source ?? '')) found ??= problemAt(key, 'a key begins with a space');
+        if (flow === true && key.source?.startsWith('//')) found ??= problemAt(key, noComments);
+      }
     },
   });
   return found;

@@ -41,12 +41,14 @@ export const kubectlYaml: { schema: 'failsafe'; customTags: ('null' | ScalarRule
   merge: true,
 };
 
-/** Undefined for a string that only begins like a number, such as `1:30` or `2001-01-01`. */
+/** Undefined for a string that only begins like a number, such as `1:30`, `2001-01-01`, or hexadecimal digits beyond 64 bits. */
 function numberOf(text: string): number | undefined {
   const [, sign, digits = ''] = /^([-+]?)(.*)$/.exec(text.replaceAll('_', '')) ?? [];
   const isDecimal = /^(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?$/.test(digits);
   if (!isDecimal && !/^0[xob]/i.test(digits)) return undefined;
+  if (/^\..*_/.test(text)) return undefined; // Go reads a number that begins with a dot as it stands
   const value = Number(/^0[0-7]+$/.test(digits) ? `0o${digits}` : digits);
   if (!Number.isFinite(value)) return undefined;
+  if (!isDecimal && BigInt(digits) > (sign === '-' ? 2n ** 63n : 2n ** 64n - 1n)) return undefined;
   return sign === '-' && value !== 0 ? -value : value;
 }

@@ -48,6 +48,11 @@ it.each([
     `${config}extensions: ${'['.repeat(1e6)}`,
     'line 9: values are nested beyond the limit of 200 levels',
   ],
+  [
+    'two clusters of one name',
+    config.replace('clusters: [', "clusters: [{ name: c, cluster: { server: 'https://127.0.0.1:2' } }, "),
+    'clusters has two entries with the name "c"',
+  ],
   ['more than 32 MiB', config.padEnd(32 * 2 ** 20 + 1), 'is larger than the limit of 32 MiB'],
 ])('names the cause of a file with %s, and quotes no credential', async (_, content, message) => {
   const error = await read(content).catch((thrown: unknown) => thrown);

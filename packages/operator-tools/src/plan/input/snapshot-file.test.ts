@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -123,7 +124,7 @@ it.each([
   [
     'more than 32 MiB of YAML',
     kubectl.padEnd(32 * 2 ** 20 + 1),
-    'larger than the limit of 32 MiB for anything but a whole list in JSON',
+    'larger than the limit of 32 MiB; only a whole list in JSON may be larger',
   ],
   [
     'a deeply nested object',
@@ -136,4 +137,15 @@ it.each([
   const error = await readSnapshot(await fileWith('bad.yaml', content)).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ code: 'SNAPSHOT_INVALID', message: expect.stringContaining(message) });
   expect(String(error)).not.toContain('aHVudGVyMg');
+});
+
+it.each([
+  ['JSON', async () => JSON.stringify({ items: (await readSnapshot(await fileWith('one.yaml', kubectl))).objects })],
+  ['YAML', async () => kubectl],
+])('reads %s from a pipe as from a file', async (format, content) => {
+  const text = await content();
+  const pipe = join(folder, `pipe-${format}`);
+  execFileSync('mkfifo', [pipe]);
+  const [piped] = await Promise.all([readSnapshot(pipe), writeFile(pipe, text)]);
+  expect(piped.objects).toEqual((await readSnapshot(await fileWith('whole', text))).objects);
 });
