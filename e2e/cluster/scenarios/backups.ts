@@ -170,8 +170,13 @@ export const scenarios: readonly Scenario[] = [
       await removeReplicas(install);
       await cluster.addVolumes(`${name}-new`, 3);
       await install.apply();
+      await install.until('the last pod waits for a person', async () =>
+        (await install.log(`${name}-2`)).includes('the majority is lost'),
+      );
+      // After a lost majority, the page says to run only this command of the procedure.
+      const [restore = ''] = /^kubectl exec[^]*state\.backup$/m.exec(procedure(page, '< state.backup')) ?? [];
+      assert.match(await install.paste(restore, folder), /generation 2 has the state/);
       await install.rolledOut();
-      assert.match(await install.paste(procedure(page, '< state.backup'), folder), /generation 3 has the state/);
       await assertRestored(install);
     },
   },

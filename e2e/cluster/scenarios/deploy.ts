@@ -29,7 +29,9 @@ export const scenarios: readonly Scenario[] = [
       await using traffic = await Traffic.start(install, ['v1']);
       assert.match(await deploy(install, {}), /^apply +0 changed/m);
 
-      assert.match(await deploy(install, { VALIDATE: 'true' }), /^stop +Deployment[^]*^ready +2 of 2 pods/m);
+      const withWebhook = await deploy(install, { VALIDATE: 'true' });
+      assert.match(withWebhook, /^ready +2 of 2 pods/m);
+      assert.doesNotMatch(withWebhook, /^stop /m, 'both releases use one Lease, so the pods can overlap');
       await deploy(install, { RELEASE: '1' });
       await traffic.use(['v1', 'v2']);
       await deploy(install, { RELEASE: '2' });
