@@ -1,6 +1,6 @@
 /**
  * Reads the stored entries that a leader sends to lagging peers. The core requests them for one message at a time, and each read of the
- * store takes a turn of the event parts, in which a busy leader appends more than that. So the store is read in larger blocks.
+ * store takes a turn of the event loop, in which a busy leader appends more than that. So the store is read in larger blocks.
  */
 import { memberOf } from '../configuration.ts';
 import type { EntryRequest } from '../core/effect.ts';
