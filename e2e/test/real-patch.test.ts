@@ -57,6 +57,15 @@ describe('on a real control plane', { timeout: 120_000 }, () => {
       await expect(ctx.patch(old, label)).rejects.toMatchObject({ name: 'RequeueError' });
     }));
 
+  it('ctx.patch throws if the API server ignores a field that went to the wrong subresource', () =>
+    inReconcile('ignored', async (ctx) => {
+      await expect(ctx.patch(ctx.resource, { status: { seen: 1 } })).rejects.toThrow('ignored status');
+      const label = { metadata: { labels: { a: '1' } } };
+      await expect(ctx.patch(ctx.resource, label, { subresource: 'status' })).rejects.toThrow(
+        'ignored metadata.labels',
+      );
+    }));
+
   it('ctx.removeCondition removes the last field of a status, and a condition of another field manager', () =>
     inReconcile('conditions', async (ctx) => {
       const conditions = async () => (await ctx.get(Note, ctx.name, { from: 'live' }))?.status?.conditions;
