@@ -86,7 +86,7 @@ describe('large input', () => {
 
   it('holds the nodes of only one document at a time', async () => {
     const document = `${head}  a: [${'1,'.repeat(5000)}]\n---\n`;
-    const { status, stderr } = await withHeap(100, 'types', document.repeat(60));
+    const { status, stderr } = await withHeap(100, 'types', document.repeat(150));
     expect([status, stderr]).toEqual([1, expect.stringContaining('CustomResourceDefinition')]);
   });
 

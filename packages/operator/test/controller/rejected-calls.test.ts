@@ -9,7 +9,7 @@ import {
   Secret,
   Service,
 } from '@k8sop/builders';
-import { CustomResourceDefinition, Namespace, PersistentVolume } from '@k8sop/builders/kinds';
+import { CustomResourceDefinition, Namespace, PersistentVolume, Role } from '@k8sop/builders/kinds';
 import { type AnyKind, customResource, type HandlerContext, kindsIn, Operator, Type } from '@k8sop/operator';
 import { captureWarnings } from '@k8sop/operator-core/test-support';
 import { describe, expect, it } from 'vitest';
@@ -39,7 +39,7 @@ const outcomeOf = (call: Promise<unknown>) =>
 /** Runs each step in a reconcile of its own generation. `outcomes` has how each ended the first time. */
 async function run(...steps: readonly Step[]) {
   const outcomes: string[] = [];
-  const kinds = [ConfigMap, Secret, Service, Deployment, Job, CronJob, ...holdersOfData];
+  const kinds = [ConfigMap, Secret, Service, Deployment, Job, CronJob, Role, ...holdersOfData];
   const operator = Operator.for(App)
     .owns(...kinds.map((kind) => ({ kind, deletable: true })))
     .uses(App, ['patch'])
