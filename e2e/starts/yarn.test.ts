@@ -1,12 +1,12 @@
 /** Yarn's default, Plug'n'Play, keeps packages in archives, where Node's own search for a `package.json` fails. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { EmptyProject, mustRun, type Outcome } from '../../packages/cli/test/empty-project.ts';
+import { EmptyProject, mustRun } from '../../packages/cli/test/empty-project.ts';
 
 let tool: EmptyProject;
 let project: EmptyProject;
 
-const yarn = (...args: string[]): Promise<Outcome> => project.run(join(tool.folder, 'node_modules/.bin/yarn'), ...args);
+const yarn = (): string => join(tool.folder, 'node_modules/.bin/yarn');
 
 beforeAll(async () => {
   [tool, project] = await Promise.all([EmptyProject.create(), EmptyProject.create()]);
@@ -17,7 +17,7 @@ beforeAll(async () => {
   vi.stubEnv('YARN_GLOBAL_FOLDER', join(tool.folder, 'cache'));
   vi.stubEnv('YARN_ENABLE_TELEMETRY', '0');
   const [packed] = await project.pack();
-  expect(await yarn('add', `./${packed}`, 'typescript@5.9.3')).toMatchObject({ code: 0 });
+  await mustRun(project.folder, yarn(), 'add', `./${packed}`, 'typescript@5.9.3');
 }, 600_000);
 
 afterAll(async () => {
@@ -34,7 +34,7 @@ it("k8sop-manifests check finds the project's TypeScript under Plug'n'Play", { t
     export const settings = new ConfigMap('settings');
     settings.data('mode', 'fast');`,
   );
-  const { code, stdout, stderr } = await yarn('k8sop-manifests', 'check');
+  const { code, stdout, stderr } = await project.run(yarn(), 'k8sop-manifests', 'check');
   expect(stdout + stderr).toMatch(/settings\.ts.*has no effect/);
   expect(code).toBe(1);
 });
