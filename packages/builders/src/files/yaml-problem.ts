@@ -50,7 +50,8 @@ const explanations: Partial<Record<Yaml.ErrorCode, string>> = {
 /** The first problem of a document; undefined if there is none. */
 export function yamlProblem(yaml: YamlLibrary, document: Yaml.Document, text: string): YamlProblem | undefined {
   const [error] = document.errors;
-  const problem = error === undefined ? strangeKey(yaml, document) : syntaxProblem(error);
+  const problem =
+    error === undefined ? (strangeKey(yaml, document) ?? ambiguousString(yaml, document, text)) : syntaxProblem(error);
   return problem && { ...problem, message: causeIn(lineAt(text, problem.offset)) ?? problem.message };
 }
 
@@ -76,6 +77,28 @@ function strangeKey(yaml: YamlLibrary, document: Yaml.Document): YamlProblem | u
         if (/^[\u00a0\ufeff]/.test(key.source ?? '')) found ??= problemAt(key, 'a key begins with a space');
         if (flow === true && key.source?.startsWith('//')) found ??= problemAt(key, noComments);
       }
+    },
+  });
+  return found;
+}
+
+/** The forms of a string that the parser and kubectl read differently. kubectl writes neither. */
+const ambiguousForms: Partial<Record<Yaml.Scalar.Type, RegExp>> = {
+  QUOTE_DOUBLE: /(?<!\\)(?:\\\\)*\\\r?\n[ \t]*\r?\n/, // an empty line after an escaped line end
+  BLOCK_LITERAL: /^\|[-+]?\d.*[\r\n]+ \s*$/, // only spaces, after a stated indentation
+  BLOCK_FOLDED: /^>[-+]?\d.*[\r\n]+ \s*$/,
+};
+
+function ambiguousString({ visit }: YamlLibrary, document: Yaml.Document, text: string): YamlProblem | undefined {
+  let found: YamlProblem | undefined;
+  visit(document, {
+    Scalar(_, scalar) {
+      const [start, end] = scalar.range ?? [0, 0];
+      if (scalar.type !== undefined && ambiguousForms[scalar.type]?.test(text.slice(start, end)))
+        found ??= problemAt(
+          scalar,
+          'YAML readers disagree on the blank lines of this string; write it on one line, in double quotes',
+        );
     },
   });
   return found;
