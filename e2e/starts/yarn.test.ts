@@ -17,7 +17,7 @@ beforeAll(async () => {
   vi.stubEnv('YARN_GLOBAL_FOLDER', join(tool.folder, 'cache'));
   vi.stubEnv('YARN_ENABLE_TELEMETRY', '0');
   const [packed] = await project.pack();
-  await mustRun(project.folder, yarn(), 'add', `./${packed}`, 'typescript@5.9.3');
+  await mustRun(project.folder, yarn(), 'add', `./${packed}`, 'typescript@5.9.3', '@kubernetes/client-node@2');
 }, 600_000);
 
 afterAll(async () => {
@@ -37,4 +37,23 @@ it("k8sop-manifests check finds the project's TypeScript under Plug'n'Play", { t
   const { code, stdout, stderr } = await project.run(yarn(), 'k8sop-manifests', 'check');
   expect(stdout + stderr).toMatch(/settings\.ts.*has no effect/);
   expect(code).toBe(1);
+});
+
+it("the embedded API server finds client-node's descriptions under Plug'n'Play", { timeout: 120_000 }, async () => {
+  await project.write(
+    'describe.mjs',
+    `import { once } from 'node:events';
+    import { get } from 'node:https';
+    import { text } from 'node:stream/consumers';
+    import { startApiServer } from 'k8sop/apiserver';
+    const api = await startApiServer({ tokens: { secret: { name: 'admin', groups: ['system:masters'] } } });
+    const request = get(api.url + '/openapi/v3/api/v1', { ca: api.ca, headers: { authorization: 'Bearer secret' } });
+    const [response] = await once(request, 'response');
+    console.log(JSON.parse(await text(response)).components.schemas['io.k8s.api.core.v1.ConfigMap'].description);
+    await api.stop();`,
+  );
+  expect(await project.run(yarn(), 'node', 'describe.mjs')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('ConfigMap holds configuration data'),
+  });
 });
