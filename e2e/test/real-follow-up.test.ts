@@ -9,6 +9,12 @@ import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 const namespace = 'follow-up';
 const deployments = `/apis/apps/v1/namespaces/${namespace}/deployments`;
 
+let stamps = 0;
+const operator = Operator.for(Deployment).reconcile(async (ctx) => {
+  if (ctx.labels['seen'] === undefined) await ctx.patch(ctx.resource, { metadata: { labels: { seen: 'yes' } } });
+  else await ctx.patch(ctx.resource, { metadata: { annotations: { stamp: String(++stamps) } } });
+});
+
 it('reconciles again after a handler has labelled its Deployment, and not after it has annotated it', async () => {
   await using plane = await sharedControlPlane();
   await using api = new ApiClient(plane.access);
@@ -22,11 +28,6 @@ it('reconciles again after a handler has labelled its Deployment, and not after 
   await vi.waitFor(async () => expect((await api.get(path))?.metadata.annotations).toBeDefined(), { timeout: 60_000 });
   await observed(1);
 
-  let stamps = 0;
-  const operator = Operator.for(Deployment).reconcile(async (ctx) => {
-    if (ctx.labels['seen'] === undefined) await ctx.patch(ctx.resource, { metadata: { labels: { seen: 'yes' } } });
-    else await ctx.patch(ctx.resource, { metadata: { annotations: { stamp: String(++stamps) } } });
-  });
   await using _running = RunningOperator.launch(plane.kubeconfig, operator.namespaces(namespace).probes(false));
 
   await observed(2);
