@@ -9,7 +9,9 @@ export const here: string = fileURLToPath(new URL('..', import.meta.url));
 
 /** Builds the package `k8sop` of this clone. */
 export function buildPackage(): void {
-  const { status } = spawnSync(process.execPath, [join(here, 'packages/k8sop/build.ts')], { stdio: ['ignore', 2, 2] });
+  const { status } = spawnSync(process.execPath, [join(here, 'packages/tools/k8sop/build.ts')], {
+    stdio: ['ignore', 2, 2],
+  });
   if (status !== 0) throw new Error('the package does not build');
 }
 

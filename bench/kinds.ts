@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startApiServer } from '@k8sop/apiserver';
 import { ConfigMap, Namespace } from '@k8sop/builders/kinds';
-import { ApiClient } from '../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../packages/tools/apiserver/test/harness/api-client.ts';
 import { Bundle, bundle, Gadget, manifestOf } from '../packages/operator/test/bundles.ts';
 import { nextMessage } from './child-messages.ts';
 import type { Usage } from './kinds-operator.ts';

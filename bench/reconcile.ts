@@ -10,7 +10,7 @@
  * `apps/webapp-operator` gives. A lower ratio or a higher `cpuUsPerReconcile` means that the runtime got slower; a
  * higher `peakRssMb`, that the cache got heavier. Figures are medians of the rounds.
  *
- * `--against` also measures another clone, as `before`; it must be built (`node packages/k8sop/build.ts`). A machine's speed changes by the
+ * `--against` also measures another clone, as `before`; it must be built (`node packages/tools/k8sop/build.ts`). A machine's speed changes by the
  * second, so both clones run concurrently on one CPU, each with its own server, and `toBefore` holds the medians of each pair's ratios. They
  * slow each other down: take absolute figures from a run without `--against`. Only Linux pins them to a CPU, with `taskset`.
  *

@@ -1,9 +1,9 @@
 /** Part of the bench `shapes`: runs the operators of one shape after another, and measures its main thread. It responds to each command. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { KubeObject, Logger } from '@k8sop/operator';
-import { partsOf, runControllers } from '../packages/operator-core/src/index.ts';
-import { hasWebhooks } from '../packages/webhooks/src/index.ts';
-import { serveWebhooksLocally } from '../packages/webhooks/src/server.ts';
+import { partsOf, runControllers } from '../packages/internal/operator-core/src/index.ts';
+import { hasWebhooks } from '../packages/internal/webhooks/src/index.ts';
+import { serveWebhooksLocally } from '../packages/internal/webhooks/src/server.ts';
 import { type Handler, shapes } from './shapes-table.ts';
 
 export type Command =

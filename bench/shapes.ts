@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/operator';
-import { ApiClient } from '../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../packages/tools/apiserver/test/harness/api-client.ts';
 import { nextMessage } from './child-messages.ts';
 import type { Command, Usage } from './shapes-operator.ts';
 import { Owner, Part, type Shape, shapes } from './shapes-table.ts';

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { WebApp } from 'webapp-operator/src/operator.ts';
-import { ApiClient, type Thing } from '../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient, type Thing } from '../packages/tools/apiserver/test/harness/api-client.ts';
 import { endOfExperiment } from '../e2e/harness/end-of-experiment.ts';
 import { Replica } from '../e2e/harness/replica.ts';
 import { planNextRelease } from './plan-next-release.ts';

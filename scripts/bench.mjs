@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 
 const [name = '', ...options] = process.argv.slice(2);
-const [program] = globSync(`{packages/*/bench,bench}/${name}.ts`);
+const [program] = globSync([`packages/{*,internal/*,tools/*}/bench/${name}.ts`, `bench/${name}.ts`]);
 if (program === undefined) {
   console.error(`there is no benchmark "${name}"; docs/performance.md names them`);
   process.exit(2);

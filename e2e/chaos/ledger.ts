@@ -1,5 +1,5 @@
 /** Reads what the ledger operator has written: whether every WebApp has its Deployment, and the highest acknowledged write. */
-import type { ApiClient, Thing } from '../../packages/apiserver/test/harness/api-client.ts';
+import type { ApiClient, Thing } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { webappsPath } from '../harness/steady-load.ts';
 
 export const acknowledgedAnnotation = 'example.com/acknowledged-generation';

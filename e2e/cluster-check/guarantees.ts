@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { ConfigMap } from '@k8sop/builders/kinds';
 import type { KubeObject } from '@k8sop/runtime';
-import type { Line } from '../../packages/operator-core/test/running-operator.ts';
+import type { Line } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 import { quantilesOf } from '../harness/quantiles.ts';
 import { Replica } from '../harness/replica.ts';

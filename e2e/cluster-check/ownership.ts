@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ConfigMap } from '@k8sop/builders/kinds';
 import { type Context, Manager, Operator } from '@k8sop/operator';
 import { isRuntimeError, type KubeObject } from '@k8sop/runtime';
-import type { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import type { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import type { Site } from './site.ts';
 import { Check } from './subject.ts';
 

@@ -4,7 +4,7 @@
  */
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { onAllInOne } from '../../packages/cli/src/commands/all-in-one.ts';
+import { onAllInOne } from '../../packages/tools/cli/src/commands/all-in-one.ts';
 import { run } from './shell.ts';
 
 /** The release whose installations this version must update, and roll back to. */

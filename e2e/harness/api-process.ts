@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { ApiServer } from '@k8sop/apiserver';
-import type { ApiAccess } from '../../packages/apiserver/test/harness/api-client.ts';
+import type { ApiAccess } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { type FencedWrite, FenceOracle } from './fence-oracle.ts';
 import { nodeArguments } from './package-sources.ts';
 

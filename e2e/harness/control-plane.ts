@@ -9,7 +9,7 @@ import { cp, mkdtemp, open, readFile, rename, rm, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ApiAccess, ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { type ApiAccess, ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { kubeconfigText } from './kubeconfig-text.ts';
 import { serverPrograms, usePrograms } from './kubernetes-programs.ts';

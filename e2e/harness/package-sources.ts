@@ -16,5 +16,5 @@ export const nodeArguments: readonly string[] = usesSources ? [condition] : [];
 /** Arguments of node that run the command `k8sop`. */
 export const k8sopArguments: readonly string[] = [
   ...nodeArguments,
-  join(import.meta.dirname, '../../packages/cli/src/bin/k8sop.ts'),
+  join(import.meta.dirname, '../../packages/tools/cli/src/bin/k8sop.ts'),
 ];

@@ -1,6 +1,6 @@
 /** Changes one of many WebApps every few milliseconds, so that the leader has a Deployment to write at any moment. */
 import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
-import type { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import type { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 
 export const webappsPath = '/apis/example.com/v1/namespaces/default/webapps';
 

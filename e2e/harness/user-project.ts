@@ -7,7 +7,7 @@ import { usePrograms } from './kubernetes-programs.ts';
 import { nodeArguments } from './package-sources.ts';
 
 const root = join(import.meta.dirname, '../..');
-const packageOfCommand = { k8sop: 'cli', 'k8sop-manifests': 'builders' };
+const packageOfCommand = { k8sop: 'tools/cli', 'k8sop-manifests': 'builders' };
 
 /** `k8sop deploy` does not build an image that has a digest. */
 const pinnedImage = `operator@sha256:${'1'.repeat(64)}`;
@@ -23,7 +23,7 @@ export class UserProject implements AsyncDisposable {
     usePrograms(['kubectl', 'helm']);
     const folder = await mkdtemp(join(tmpdir(), 'k8sop-project-'));
     await mkdir(join(folder, 'node_modules/.bin'), { recursive: true });
-    await symlink(join(root, 'packages'), join(folder, 'node_modules/@k8sop'));
+    await symlink(join(root, 'packages/tools/k8sop/node_modules/@k8sop'), join(folder, 'node_modules/@k8sop'));
     await writeFile(join(folder, 'package.json'), '{"type":"module"}');
     await writeFile(join(folder, 'kubeconfig'), kubeconfig, { mode: 0o600 });
     for (const [command, name] of Object.entries(packageOfCommand)) {

@@ -1,6 +1,6 @@
 /** Only `npm run test:versions` runs this file, on the versions before 1.30. */
 import { expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { selectedKubernetes } from '../harness/kubernetes-version.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 import { runK8sop } from './run-k8sop.ts';

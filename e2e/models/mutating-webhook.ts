@@ -4,7 +4,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import type { KubeObject } from '@k8sop/operator';
-import { createCertificateAuthority } from '../../packages/apiserver/src/rest/http/serving-certificates.ts';
+import { createCertificateAuthority } from '../../packages/tools/apiserver/src/rest/http/serving-certificates.ts';
 
 export interface MutatingWebhook extends Disposable {
   /** The MutatingWebhookConfiguration that the caller applies. */

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { ControlPlane } from '../harness/control-plane.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 import { loadExample } from '../models/recovery/load-example.ts';

@@ -4,8 +4,8 @@ import { cp, readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { checkout, EmptyProject, mustRun } from '../../packages/cli/test/empty-project.ts';
-import { runImageSteps } from '../../packages/k8sop/test/image-steps.ts';
+import { checkout, EmptyProject, mustRun } from '../../packages/tools/cli/test/empty-project.ts';
+import { runImageSteps } from '../../packages/tools/k8sop/test/image-steps.ts';
 
 const timeout = 1_200_000;
 const apps = readdirSync(join(checkout, 'apps'));

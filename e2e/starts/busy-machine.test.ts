@@ -1,7 +1,7 @@
 /** The demos on a machine that has little CPU time left for them. */
 import { spawn } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
-import { checkout, run } from '../../packages/cli/test/empty-project.ts';
+import { checkout, run } from '../../packages/tools/cli/test/empty-project.ts';
 
 /** Also ends if the test's process is killed. */
 const busyLoop = 'while kill -0 $PPID; do :; done';

@@ -3,9 +3,9 @@ import { existsSync, globSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { checkout, EmptyProject, mustRun, type Outcome, run } from '../../packages/cli/test/empty-project.ts';
-import { quickStart } from '../../packages/k8sop/test/new-operator.ts';
-import { runImageSteps } from '../../packages/k8sop/test/image-steps.ts';
+import { checkout, EmptyProject, mustRun, type Outcome, run } from '../../packages/tools/cli/test/empty-project.ts';
+import { quickStart } from '../../packages/tools/k8sop/test/new-operator.ts';
+import { runImageSteps } from '../../packages/tools/k8sop/test/image-steps.ts';
 
 const timeout = 1_200_000;
 const passed = { code: 0 };

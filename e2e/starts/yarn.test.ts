@@ -1,7 +1,7 @@
 /** Yarn's default, Plug'n'Play, keeps packages in archives, where Node's own search for a `package.json` fails. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { EmptyProject, mustRun } from '../../packages/cli/test/empty-project.ts';
+import { EmptyProject, mustRun } from '../../packages/tools/cli/test/empty-project.ts';
 
 let tool: EmptyProject;
 let project: EmptyProject;

@@ -11,7 +11,7 @@ import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { WebApp } from '@k8sop/app-ha-webapp-operator/src/web-app.ts';
 import { Container, Deployment, Service } from '@k8sop/builders';
 import { expect, it } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 import { Replica } from '../harness/replica.ts';

@@ -4,7 +4,7 @@ import { PersistentVolumeClaim } from '@k8sop/builders';
 import { BuiltIn, customResource, JobTemplate } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const spec = Type.Object({ job: JobTemplate(), claim: Type.Optional(BuiltIn(PersistentVolumeClaim)) });

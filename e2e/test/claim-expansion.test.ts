@@ -1,7 +1,7 @@
 /** A bound claim grows only if its StorageClass allows that, on the embedded server as on a real control plane. */
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const claims = '/api/v1/namespaces/default/persistentvolumeclaims';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { allKept, type CheckProcess, startCheck } from './check-process.ts';
 
 const namespaces = '/api/v1/namespaces';

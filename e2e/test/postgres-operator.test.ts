@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { V1Secret } from '@k8sop/builders/k8s/core/v1';
 import { expect, it, onTestFinished } from 'vitest';
 import { Database } from '../../apps/postgres-operator/src/databases.ts';
-import { paths, TestCluster } from '../../packages/apiserver/test/harness/test-cluster.ts';
+import { paths, TestCluster } from '../../packages/tools/apiserver/test/harness/test-cluster.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 import { type Login, startPostgres } from '../harness/postgres-server.ts';
 

@@ -3,14 +3,14 @@ import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { describe, expect, it, vi } from 'vitest';
-import { shopOperator } from '../../packages/cli/test/fixtures/shop-operator.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { shopOperator } from '../../packages/tools/cli/test/fixtures/shop-operator.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { procedure } from '../harness/procedure.ts';
 import { adviceOf, UserProject } from '../harness/user-project.ts';
 
 vi.setConfig({ testTimeout: 600_000 }); // the tests share the machine, and each deploy waits for 10 s
 
-const operator = join(import.meta.dirname, '../../packages/cli/test/fixtures/shop-operator.ts');
+const operator = join(import.meta.dirname, '../../packages/tools/cli/test/fixtures/shop-operator.ts');
 const takeover = join(import.meta.dirname, '../takeover');
 const names = { 'my-operator': 'shop', webapp: 'shop', 'old-name': 'shop', uninstall: 'uninstall --yes' };
 const deploying = (excerpt: string): string => procedure('guide/deploying.md', excerpt, names);
@@ -44,7 +44,7 @@ async function openProject() {
 async function openShardedProject() {
   const t = await openProject();
   await t.paste('npx k8sop new sites; mv sites/src sites/k8sop.config.ts .; kubectl create namespace shop');
-  await symlink(join(import.meta.dirname, '../../packages/k8sop'), join(t.folder, 'node_modules/k8sop'));
+  await symlink(join(import.meta.dirname, '../../packages/tools/k8sop'), join(t.folder, 'node_modules/k8sop'));
   const module = join(t.folder, 'src/operator.ts');
   const sharded = '.namespaceSelector(`shard=${shard}`).withLeaderElection(new LeaseElection(`sites-${shard}`));';
   const source = (await readFile(module, 'utf8')).replace(/\.withLeaderElection\(.*/, sharded);

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { WebApp } from 'webapp-operator/src/operator.ts';
-import { ApiClient, type Thing } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient, type Thing } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { nodeArguments } from '../harness/package-sources.ts';
 
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

@@ -1,8 +1,8 @@
 /** `k8sop deploy` and `k8sop plan` as processes. A plan reads the whole cluster, so they have a control plane of their own. */
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { ControlPlane } from '../harness/control-plane.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';
 import { isKubernetesBefore } from '../harness/kubernetes-version.ts';

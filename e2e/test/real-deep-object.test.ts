@@ -1,8 +1,8 @@
 /** kube-apiserver accepts 10,000 levels of nesting, which is more than Node's stack holds. The embedded server stops at 1,000. */
 import { customResource, Operator, Type } from '@k8sop/operator';
 import { expect, it } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const identity = { group: 'deep-object.example.com', version: 'v1' } as const;

@@ -2,8 +2,8 @@
 import { Container, Deployment } from '@k8sop/builders';
 import { Operator } from '@k8sop/operator';
 import { expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const namespace = 'follow-up';

@@ -1,9 +1,9 @@
 /** A write in an older version loses no data of a list without keys, on a real control plane. */
 import { customResource, Operator, Type } from '@k8sop/operator';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
-import { partsOf } from '../../packages/operator-core/src/operator-settings.ts';
-import { serveWebhooksLocally } from '../../packages/webhooks/src/server/local-webhooks.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
+import { partsOf } from '../../packages/internal/operator-core/src/operator-settings.ts';
+import { serveWebhooksLocally } from '../../packages/internal/webhooks/src/server/local-webhooks.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const group = 'keyless-lists.example.com';

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { ConfigMap, Container, Job, Secret } from '@k8sop/builders';
 import { Condition, customResource, Operator, Type } from '@k8sop/operator';
 import { expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const namespace = 'earlier-run';

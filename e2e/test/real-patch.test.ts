@@ -2,8 +2,8 @@
 import { Condition, Conditions, customResource, type HandlerContext, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const Note = customResource({

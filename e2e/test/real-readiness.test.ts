@@ -2,7 +2,7 @@
 import { Container, Deployment } from '@k8sop/builders';
 import { Condition, type KubeObject } from '@k8sop/operator';
 import { expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const namespace = 'denied-pods';

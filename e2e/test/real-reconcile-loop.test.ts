@@ -3,8 +3,8 @@ import { Container, Deployment } from '@k8sop/builders';
 import { Conditions, customResource, Operator } from '@k8sop/operator';
 import { Type } from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { ControlPlane } from '../harness/control-plane.ts';
 
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

@@ -7,7 +7,7 @@ import { writeFile } from 'node:fs/promises';
 import { ConfigMap, kindOf, Namespace, PersistentVolume, PersistentVolumeClaim, Secret } from '@k8sop/builders/kinds';
 import { type AnyKind, kindsIn, type KubeObject, Operator } from '@k8sop/operator';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { TcpProxy } from '../../packages/runtime/test/tcp-proxy.ts';
 import {
   Bundle,
@@ -22,7 +22,7 @@ import {
   unsorted,
   volumeOf,
 } from '../../packages/operator/test/bundles.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { collectionPath } from '../../packages/runtime/src/client/api-paths.ts';
 import { ControlPlane } from '../harness/control-plane.ts';
 import { kubeconfigText } from '../harness/kubeconfig-text.ts';

@@ -2,7 +2,7 @@
 import { cel, customResource, immutable, Raw, withRules } from '@k8sop/builders/crd';
 import { type TSchema, Type } from 'typebox';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const group = 'schema-warnings.example.com';

@@ -2,11 +2,11 @@
 import { ConfigMap, Namespace } from '@k8sop/builders';
 import { LeaseElection } from '@k8sop/operator';
 import { expect, it } from 'vitest';
-import { ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
-import { WebApp } from '../../packages/operator-core/test/fixtures/web-app.ts';
-import { RunningOperator } from '../../packages/operator-core/test/running-operator.ts';
-import { paths, TestCluster } from '../../packages/apiserver/test/harness/test-cluster.ts';
-import { webApps } from '../../packages/operator-core/test/web-apps.ts';
+import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
+import { WebApp } from '../../packages/internal/operator-core/test/fixtures/web-app.ts';
+import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
+import { paths, TestCluster } from '../../packages/tools/apiserver/test/harness/test-cluster.ts';
+import { webApps } from '../../packages/internal/operator-core/test/web-apps.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const apps = '/apis/example.com/v1/namespaces/moving/webapps';

@@ -4,7 +4,7 @@
  */
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { type ApiAccess, ApiClient } from '../../packages/apiserver/test/harness/api-client.ts';
+import { type ApiAccess, ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { sharedControlPlane } from '../harness/shared-control-plane.ts';
 
 const namespace = 'unknown-fields';

@@ -58,7 +58,7 @@ const checked = [
   ...entries().filter(({ title }) => published.has(title.split('/', title.startsWith('@') ? 2 : 1).join('/'))),
   ...['index', 'testing'].map((entry) => ({
     title: `k8sop's ${entry}`,
-    source: resolve(import.meta.dirname, `../../packages/k8sop/src/${entry}.ts`),
+    source: resolve(import.meta.dirname, `../../packages/tools/k8sop/src/${entry}.ts`),
   })),
 ];
 

@@ -3,9 +3,9 @@
  * fields, known values and merge keys. Builders check and merge with it; the embedded API server compiles its schemas from it.
  *
  * Sources: client-node's models (names, types, formats, required), `apiserver-overlay.ts` and `field-knowledge.ts`.
- * Not here: the resources; see `packages/apiserver/src/schema/builtin-resource-table.ts`.
+ * Not here: the resources; see `packages/tools/apiserver/src/schema/builtin-resource-table.ts`.
  */
-import { builtinResourceTable } from '../../packages/apiserver/src/schema/builtin-resource-table.ts';
+import { builtinResourceTable } from '../../packages/tools/apiserver/src/schema/builtin-resource-table.ts';
 import * as overlay from './apiserver-overlay.ts';
 import { kubernetesVersion, type Model, type ModelField, type ModelKind } from './client-node-models.ts';
 import { fieldValues, openFields } from './field-knowledge.ts';

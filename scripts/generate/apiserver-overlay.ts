@@ -5,7 +5,7 @@
  * Every table is text: a line names a type as `package.Type` (`package/v2.Type` where the version isn't v1), a colon,
  * and its fields. A type may take several lines. The generator rejects lines that name nothing.
  *
- * Not here: the resources themselves; see `packages/apiserver/src/schema/builtin-resource-table.ts`.
+ * Not here: the resources themselves; see `packages/tools/apiserver/src/schema/builtin-resource-table.ts`.
  */
 
 /** Associative lists: key fields, then type and fields. */

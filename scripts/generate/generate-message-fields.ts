@@ -1,14 +1,14 @@
 /**
- * Writes which field has which number in Kubernetes' protobuf messages, `packages/apiserver/src/schema/gen/message-fields.ts`:
+ * Writes which field has which number in Kubernetes' protobuf messages, `packages/tools/apiserver/src/schema/gen/message-fields.ts`:
  * for each definition of the schema bundle its fields in the order of their numbers. The types are in the bundle.
  *
  * Source: the `generated.proto` files of k8s.io/api, apimachinery, apiextensions-apiserver and kube-aggregator, below a directory.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { definitionNames, definitionSchema } from '../../packages/apiserver/src/schema/bundle.ts';
+import { definitionNames, definitionSchema } from '../../packages/tools/apiserver/src/schema/bundle.ts';
 
-const outputUrl = new URL('../../packages/apiserver/src/schema/gen/message-fields.ts', import.meta.url);
+const outputUrl = new URL('../../packages/tools/apiserver/src/schema/gen/message-fields.ts', import.meta.url);
 
 interface ProtoField {
   readonly name: string;

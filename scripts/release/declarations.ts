@@ -29,8 +29,8 @@ export interface DeclarationOptions {
 export function writeDeclarations(options: DeclarationOptions): void {
   const { root, dist, entries, sources = new Map<string, string>(), header = '' } = options;
   const entryOf = new Map([...entries].map(([entry, source]) => [source, entry]));
-  const internal = (source: string): string =>
-    join('internal/types', relative(root, source).replace('/src/', '/')).replace(/(\.d)?\.[jt]s$/, '');
+  const inPackage = (source: string): string => relative(root, source).replace(/^(?:\w+\/)?([\w-]+)\/src\//, '$1/');
+  const internal = (source: string): string => join('internal/types', inPackage(source)).replace(/(\.d)?\.[jt]s$/, '');
   const place = (source: string): string => join(dist, entryOf.get(source) ?? internal(source));
   const from = (file: string, target: string): string => relative(dirname(file), target).replace(/^(?!\.)/, './');
 

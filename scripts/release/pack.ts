@@ -9,7 +9,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { pnpmSettings } from '../../packages/cli/src/commands/separate-packages.ts';
+import { pnpmSettings } from '../../packages/tools/cli/src/commands/separate-packages.ts';
 import { buildPackages, type Package, packedName, publishedPackages, root } from '../packages.ts';
 import { packPackage } from './pack-package.ts';
 

@@ -2,7 +2,7 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const mentions = ['README.md', 'docs/**/*.md', 'packages/*/README.md'];
+const mentions = ['README.md', 'docs/**/*.md', 'packages/{*,internal/*,tools/*}/README.md'];
 const versionInFileName = /(?<=k8sop[-a-z]*-)\d+\.\d+\.\d+(?=\.tgz)/g;
 
 /** The files that name a packed file of another version than `wanted`. */

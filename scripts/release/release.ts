@@ -97,7 +97,7 @@ function assertReleasable(): void {
 }
 
 async function listOutdatedLibraries(): Promise<void> {
-  runQuietly(root, process.execPath, 'packages/k8sop/build.ts');
+  runQuietly(root, process.execPath, 'packages/tools/k8sop/build.ts');
   const { components } = JSON.parse(readFileSync(join(root, 'dist/bundled.cdx.json'), 'utf8'));
   for (const line of await outdatedLibraries(components)) console.log(line);
 }

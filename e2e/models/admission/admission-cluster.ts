@@ -2,11 +2,11 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { KubeObject } from '@k8sop/builders';
-import { issueCa, issueLeaf } from '../../../packages/certificates/src/issue-certificate.ts';
-import type { ReviewHandler } from '../../../packages/webhooks/src/server/reviews.ts';
-import { WebhookListener } from '../../../packages/webhooks/src/server/webhook-listener.ts';
-import type { Reply } from '../../../packages/webhooks/src/webhook-route.ts';
-import { type ApiAccess, ApiClient, type Thing } from '../../../packages/apiserver/test/harness/api-client.ts';
+import { issueCa, issueLeaf } from '../../../packages/internal/certificates/src/issue-certificate.ts';
+import type { ReviewHandler } from '../../../packages/internal/webhooks/src/server/reviews.ts';
+import { WebhookListener } from '../../../packages/internal/webhooks/src/server/webhook-listener.ts';
+import type { Reply } from '../../../packages/internal/webhooks/src/webhook-route.ts';
+import { type ApiAccess, ApiClient, type Thing } from '../../../packages/tools/apiserver/test/harness/api-client.ts';
 import { type History, tiers } from './history.ts';
 import { podSpecOf } from './reference.ts';
 

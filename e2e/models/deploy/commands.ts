@@ -1,8 +1,8 @@
 /** `k8sop deploy --yes` and `k8sop uninstall --yes` as a simulated process runs them: without the module, the build and the plan. */
-import { Cluster } from '../../../packages/cli/src/commands/installation/cluster.ts';
-import { deployRelease } from '../../../packages/cli/src/commands/installation/deploy/deploy-release.ts';
-import type { Release } from '../../../packages/cli/src/commands/installation/installation.ts';
-import { uninstall as uninstallFrom } from '../../../packages/cli/src/commands/installation/uninstall/uninstall.ts';
+import { Cluster } from '../../../packages/tools/cli/src/commands/installation/cluster.ts';
+import { deployRelease } from '../../../packages/tools/cli/src/commands/installation/deploy/deploy-release.ts';
+import type { Release } from '../../../packages/tools/cli/src/commands/installation/installation.ts';
+import { uninstall as uninstallFrom } from '../../../packages/tools/cli/src/commands/installation/uninstall/uninstall.ts';
 import type { Process } from './scheduler.ts';
 
 type Log = (line: string) => void;

@@ -6,7 +6,7 @@ import type { V1CustomResourceDefinitionSpec } from '@k8sop/builders/k8s/apiexte
 import type { V1LeaseSpec } from '@k8sop/builders/k8s/coordination.k8s.io/v1';
 import type { V1Pod, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
 import type { V1Role } from '@k8sop/builders/k8s/rbac.authorization.k8s.io/v1';
-import { titleOf } from '../../../packages/cli/src/commands/installation/cluster.ts';
+import { titleOf } from '../../../packages/tools/cli/src/commands/installation/cluster.ts';
 
 /** The fields that the invariants read, of any kind. */
 export type Stored = KubeObject &

@@ -31,5 +31,5 @@ export async function loadExample({ file, marker = '' }: Pick<RecoveryCase, 'fil
 function importModule(name: string): Promise<unknown> {
   if (!name.startsWith('k8sop')) return import(name);
   const entry = name === 'k8sop' ? 'index' : name.split('/').at(-1);
-  return import(new URL(`packages/k8sop/src/${entry}.ts`, root).href);
+  return import(new URL(`packages/tools/k8sop/src/${entry}.ts`, root).href);
 }

@@ -1,9 +1,9 @@
 /** Runs the writes of one history against the API server and the reference, and compares the two after each step. */
 import { isDeepStrictEqual } from 'node:util';
 import { isObject } from '@k8sop/builders/internal';
-import { withoutApplyMarks } from '../../../packages/webhooks/src/conversion/apply-marks.ts';
-import type { VersionedObject } from '../../../packages/webhooks/src/conversion/converter.ts';
-import type { Answer } from '../../../packages/apiserver/test/harness/api-client.ts';
+import { withoutApplyMarks } from '../../../packages/internal/webhooks/src/conversion/apply-marks.ts';
+import type { VersionedObject } from '../../../packages/internal/webhooks/src/conversion/converter.ts';
+import type { Answer } from '../../../packages/tools/apiserver/test/harness/api-client.ts';
 import { exclusionOf } from './exclusions.ts';
 import { Reference } from './reference.ts';
 import { type Deployment, defaultRetries, usableVersions, type VersionNumber, versionsOf } from './releases.ts';

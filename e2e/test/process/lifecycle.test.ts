@@ -5,13 +5,13 @@ import { type AddressInfo, createServer } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Action, Manager, Operator } from '@k8sop/operator';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp, WebApp } from '../../../packages/operator-core/test/fixtures/web-app.ts';
+import { webApp, WebApp } from '../../../packages/internal/operator-core/test/fixtures/web-app.ts';
 import type { LogLine } from '../../harness/replica.ts';
 import { startProgram } from './start-program.ts';
-import { CapturedLog, RunningOperator } from '../../../packages/operator-core/test/running-operator.ts';
-import { Tally } from '../../../packages/operator-core/test/tally.ts';
-import { paths, type TestCluster } from '../../../packages/apiserver/test/harness/test-cluster.ts';
-import { startWithWebApps } from '../../../packages/operator-core/test/web-apps.ts';
+import { CapturedLog, RunningOperator } from '../../../packages/internal/operator-core/test/running-operator.ts';
+import { Tally } from '../../../packages/internal/operator-core/test/tally.ts';
+import { paths, type TestCluster } from '../../../packages/tools/apiserver/test/harness/test-cluster.ts';
+import { startWithWebApps } from '../../../packages/internal/operator-core/test/web-apps.ts';
 
 const program = './operator-main.ts';
 const probes = { port: 0, host: '127.0.0.1' };

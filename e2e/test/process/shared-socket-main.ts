@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { Operator } from '@k8sop/operator';
-import { WebApp } from '../../../packages/operator-core/test/fixtures/web-app.ts';
+import { WebApp } from '../../../packages/internal/operator-core/test/fixtures/web-app.ts';
 
 const server = createServer((peer) => peer.pipe(peer)).listen(0, '127.0.0.1');
 await once(server, 'listening');

@@ -3,11 +3,11 @@
  * and its own misbehaving reconciles. During each, SIGTERM stops it in time, and the next start converges.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { webApp } from '../../../packages/operator-core/test/fixtures/web-app.ts';
+import { webApp } from '../../../packages/internal/operator-core/test/fixtures/web-app.ts';
 import type { Replica } from '../../harness/replica.ts';
 import { startProgram } from './start-program.ts';
-import { paths, type TestCluster, type Thing } from '../../../packages/apiserver/test/harness/test-cluster.ts';
-import { startWithWebApps } from '../../../packages/operator-core/test/web-apps.ts';
+import { paths, type TestCluster, type Thing } from '../../../packages/tools/apiserver/test/harness/test-cluster.ts';
+import { startWithWebApps } from '../../../packages/internal/operator-core/test/web-apps.ts';
 
 const drainLimitMs = 5_000 + 5_000; // the guarantee, and a busy machine
 const stuckStopLimitMs = 25_000 + 5_000;

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { ConfigMap } from '@k8sop/builders';
 import { Action, type Context, Operator, RaftConfig, TlsConfig } from '@k8sop/operator';
-import { WebApp } from '../../../packages/operator-core/test/fixtures/web-app.ts';
+import { WebApp } from '../../../packages/internal/operator-core/test/fixtures/web-app.ts';
 
 const { HUNG_DISK_FIFO, REPLICATE, SECRET_DIR } = process.env;
 const blockMs = new Map([

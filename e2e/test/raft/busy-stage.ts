@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { WebApp } from '../../../packages/operator-core/test/fixtures/web-app.ts';
-import { paths } from '../../../packages/apiserver/test/harness/test-cluster.ts';
+import { WebApp } from '../../../packages/internal/operator-core/test/fixtures/web-app.ts';
+import { paths } from '../../../packages/tools/apiserver/test/harness/test-cluster.ts';
 import { parseStamp } from '../../harness/fence-oracle.ts';
 import { Stage, type StageOptions } from '../../harness/stage.ts';
 import { createWebApps, webappName, webappsPath } from '../../harness/steady-load.ts';

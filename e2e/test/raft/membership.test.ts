@@ -1,7 +1,7 @@
 /** Processes join and leave a cluster as their StatefulSet is scaled. */
 import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { describe, expect, it } from 'vitest';
-import type { MembershipRecord } from '../../../packages/leader-election/src/raft/bootstrap/membership-config-map.ts';
+import type { MembershipRecord } from '../../../packages/internal/leader-election/src/raft/bootstrap/membership-config-map.ts';
 import { createWebApps } from '../../harness/steady-load.ts';
 import { openBusyStage, writeOfGeneration } from './busy-stage.ts';
 

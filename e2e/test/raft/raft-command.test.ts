@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { RaftCommand } from '../../../packages/operator/test/leader-election/raft-command.ts';
-import { paths } from '../../../packages/apiserver/test/harness/test-cluster.ts';
+import { paths } from '../../../packages/tools/apiserver/test/harness/test-cluster.ts';
 import { openBusyStage, writeOfGeneration } from './busy-stage.ts';
 
 let command: RaftCommand;

@@ -7,7 +7,7 @@ import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src
 import { request } from 'undici';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Authority, writeSecret, writeTrust } from '../../../packages/raft-grpc/test/certificates.ts';
-import { issuerSeenBy } from '../../../packages/leader-election/test/raft/secured-nodes.ts';
+import { issuerSeenBy } from '../../../packages/internal/leader-election/test/raft/secured-nodes.ts';
 import type { LogLine, Replica } from '../../harness/replica.ts';
 import type { Stage } from '../../harness/stage.ts';
 import { openBusyStage, writeAfter } from './busy-stage.ts';

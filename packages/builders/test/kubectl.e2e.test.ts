@@ -20,7 +20,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
+import { Kubectl } from '../../tools/apiserver/test/kubectl-binary.ts';
 import { readDocuments } from '../src/bin/read-documents.ts';
 import { goldenPrograms } from './golden-programs.ts';
 import { yamlCommands } from './yaml-commands.ts';

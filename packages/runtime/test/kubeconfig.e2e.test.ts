@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
+import { Kubectl } from '../../tools/apiserver/test/kubectl-binary.ts';
 import { HttpKubeClient } from '../src/client/http-kube-client.ts';
 import { openClusterAuth } from '../src/client/open-cluster-auth.ts';
 import { silentLogger } from '../src/logger.ts';

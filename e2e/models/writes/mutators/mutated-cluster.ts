@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { AnyKind, KubeObject } from '@k8sop/operator';
-import { ApiClient } from '../../../../packages/apiserver/test/harness/api-client.ts';
+import { ApiClient } from '../../../../packages/tools/apiserver/test/harness/api-client.ts';
 import { type AdmissionRequest, serveMutatingWebhook } from '../../mutating-webhook.ts';
 import type { Cluster } from '../site.ts';
 import { group, Knob, mutations, type Policy, Tenant } from './children.ts';

@@ -1,3 +1,0 @@
-import { fastTestsOf } from '../../vitest.shared.ts';
-
-export default fastTestsOf(import.meta.dirname);

@@ -1,0 +1,9 @@
+import { defineConfig } from 'tsup';
+import { packageBuild } from '../../../scripts/release/package-build.ts';
+
+export default defineConfig(
+  packageBuild({
+    folder: import.meta.dirname,
+    entry: { index: 'src/index.ts', 'bin/k8sop-apiserver': 'src/bin/k8sop-apiserver.ts' },
+  }),
+);

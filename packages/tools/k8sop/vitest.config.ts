@@ -1,0 +1,3 @@
+import { fastTestsOf } from '../../../vitest.shared.ts';
+
+export default fastTestsOf(import.meta.dirname);
