@@ -12,7 +12,7 @@ import {
   serverDryRun,
   simulate,
   withoutBaseline,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 import { type AnyKind, HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
 import type { Pair } from './changes.ts';
 import { type Damage, damageBetween, failingWrites, readState, siteId, siteIn, type State } from './damage.ts';

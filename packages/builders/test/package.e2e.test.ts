@@ -15,7 +15,7 @@ import { Container, Deployment, type Manifestable, type KubeObject } from '@k8so
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import type { V1NetworkPolicy } from '@k8sop/builders/k8s/networking.k8s.io/v1';
 import { Lease } from '@k8sop/builders/kinds';
-import { unknownFields } from '@k8sop/builders/schema';
+import { unknownFields } from '@k8sop/builders/internal/schema';
 
 export function apply<T extends KubeObject>(object: Manifestable<T>): T {
   return 'toJSON' in object ? object.toJSON() : object;

@@ -1,6 +1,6 @@
 /** What a TypeBox schema demands of a value besides its shape, so that a transform's result can be compared with its argument. */
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 
 export interface Constraint {
   /** Such as `ports[].name`; empty for the schema itself. */

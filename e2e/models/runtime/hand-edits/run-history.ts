@@ -12,7 +12,7 @@ import { Namespace } from '@k8sop/builders/kinds';
 import { type HandlerContext, Operator } from '@k8sop/operator';
 import { type AnyKind, isStatusError, type KubeObject, type Logger, type UntypedObject } from '@k8sop/runtime';
 import { seededRandom, silentLogger } from '@k8sop/runtime/internal';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import type { Violation } from '../../run-seeds.ts';
 import { kinds, manifestOf } from '../programs/kinds.ts';
 import type { ModelCluster } from '../programs/model-cluster.ts';

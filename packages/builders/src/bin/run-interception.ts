@@ -1,5 +1,5 @@
 /**
- * Entry `@k8sop/builders/run-interception`: the contract between an operator and a tool that imports the user's module without
+ * Entry `@k8sop/builders/internal/run-interception`: the contract between an operator and a tool that imports the user's module without
  * starting it (docs/reference/commands.md). The tool calls `interceptRuns` before the import, and each `.run()` goes through
  * `interceptedRun`.
  */

@@ -1,5 +1,5 @@
 /**
- * Entry `@k8sop/builders/schema`: the types of the Kubernetes API at run time. Finds fields that the API does not know,
+ * Entry `@k8sop/builders/internal/schema`: the types of the Kubernetes API at run time. Finds fields that the API does not know,
  * with what was probably meant, and merges patches as a server does.
  *
  * The text of all definitions is some 90 KB and parsed on first use. The embedded API server reads the same text.

@@ -1,5 +1,5 @@
 /**
- * Entry `@k8sop/builders/syntax`: parsers and comparisons for the small languages of the Kubernetes API. The builders, the
+ * Entry `@k8sop/builders/internal/syntax`: parsers and comparisons for the small languages of the Kubernetes API. The builders, the
  * runtime and the embedded API server share them. Each decides for itself which field must satisfy which rule.
  */
 export { type CronField, type CronFields, type CronProblem, type CronSchedule, parseCron } from './cron.ts';

@@ -1,5 +1,5 @@
 /**
- * Entry `@k8sop/builders/kubectl-yaml`: how kubectl and the API server read plain scalars, as options of the package `yaml`. That is
+ * Entry `@k8sop/builders/internal/kubectl-yaml`: how kubectl and the API server read plain scalars, as options of the package `yaml`. That is
  * YAML 1.1 without its times and dates: `0644` is 420 and `yes` is true.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Entry `@k8sop/builders/quantity`: the value of a Kubernetes quantity (`500m`, `1.5Gi`, `1e3`), as the API server
+ * Entry `@k8sop/builders/internal/quantity`: the value of a Kubernetes quantity (`500m`, `1.5Gi`, `1e3`), as the API server
  * reads, compares and stores it. Values are integers scaled by a power of ten, never floating-point numbers.
  *
  * Not here: the compile-time check of literals and the arithmetic for users, see `quantity.ts`.

@@ -2,7 +2,7 @@
  * How a manager obtains its leadership gate: given ready-made, or opened when the manager starts.
  */
 
-import type { TlsConfig } from '@k8sop/raft-grpc/tls-config';
+import type { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 import type { Clock, HealthCheck, KubeClient, LeadershipGate, Logger, Metrics, ReplicatedState } from '@k8sop/runtime';
 
 /** What an election may use while it is open. */

@@ -1,5 +1,5 @@
 import { StatusError } from '@k8sop/runtime';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { expect, it } from 'vitest';
 import { retryWhileForbidden } from './lasting-denial.ts';
 

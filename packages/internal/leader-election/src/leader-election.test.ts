@@ -1,4 +1,4 @@
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { expect, it } from 'vitest';
 import { LeaderElection } from './leader-election.ts';
 import { LeaseGate } from './lease-gate.ts';

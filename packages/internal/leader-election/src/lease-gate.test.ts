@@ -1,5 +1,5 @@
 import type { Leadership } from '@k8sop/runtime';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it } from 'vitest';
 import { type GrantedLease, LeaseGate, tokenOf } from './lease-gate.ts';
 

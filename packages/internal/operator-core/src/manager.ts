@@ -3,7 +3,7 @@
  */
 
 import type { Manifests } from '@k8sop/builders';
-import { interceptedRun } from '@k8sop/builders/run-interception';
+import { interceptedRun } from '@k8sop/builders/internal/run-interception';
 import type { Election } from '@k8sop/leader-election';
 import { type AnyKind, type Duration, type LeadershipGate, type Logger, RuntimeError } from '@k8sop/runtime';
 import { type ManagedController, parseDuration } from '@k8sop/runtime/internal';

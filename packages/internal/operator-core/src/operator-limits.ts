@@ -1,6 +1,6 @@
 /** The calls that should narrow what an operator watches or may do. They are judged when it starts, and when its manifests are made. */
 import { type Limit, type LostLimit, lostLimitMessage } from '@k8sop/builders/internal';
-import { isDnsLabel } from '@k8sop/builders/syntax';
+import { isDnsLabel } from '@k8sop/builders/internal/syntax';
 import { type ControllerSpec, isSameKind } from '@k8sop/runtime/internal';
 import { RuntimeError } from '@k8sop/runtime';
 import { hasOwnAdmission } from '@k8sop/webhooks';

@@ -8,9 +8,9 @@
 
 import type { Manifests } from '@k8sop/builders';
 import { isObject } from '@k8sop/builders/internal';
-import { isDnsLabel, isQualifiedName } from '@k8sop/builders/syntax';
+import { isDnsLabel, isQualifiedName } from '@k8sop/builders/internal/syntax';
 import { kindOf } from '@k8sop/builders/kinds';
-import { interceptedRun } from '@k8sop/builders/run-interception';
+import { interceptedRun } from '@k8sop/builders/internal/run-interception';
 import type { Election } from '@k8sop/leader-election';
 import {
   type Action,

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { silentLogger } from '@k8sop/runtime/internal';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { exitOnUnhandledSignals, type SignalledProcess, stopOnSignals } from './process-signals.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Entry `@k8sop/operator-tools/plan`, released as `@k8sop/operator/plan`: the names that the commands of `@k8sop/cli` need. The manual
+ * Entry `@k8sop/operator-tools/plan`, released as `@k8sop/operator/internal/plan`: the names that the commands of `@k8sop/cli` need. The manual
  * does not cover it. Tests use `planUpdate` of `@k8sop/operator/testing`.
  */
 export { describeFields, fieldChanges } from '@k8sop/runtime/internal';

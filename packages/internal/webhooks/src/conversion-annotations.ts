@@ -1,5 +1,5 @@
 /** The annotations that conversions manage. They are stored in clusters, and any client can write them: never trust their content. */
-import { isDnsLabel } from '@k8sop/builders/syntax';
+import { isDnsLabel } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import { memberOf, parseJson } from './json-object.ts';
 

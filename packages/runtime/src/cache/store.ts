@@ -9,7 +9,7 @@
  * - A list is accepted even if its versions go backwards, as after a restore of etcd.
  * - Indexes are updated in the same step as objects.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '../object/kube-object.ts';
 import { ownerKeysOf } from '../object/owner-ref.ts';
 import { keyOf, type ObjectKey } from '../object/object-key.ts';

@@ -1,4 +1,4 @@
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ownStatus } from '../controller/status/own-status.ts';

@@ -1,6 +1,6 @@
 /** The differences between two objects, field by field, and their description in a few words. */
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 
 /** One field that differs. `before` is absent if the field is added, and `after` is absent if it is removed. */
 export interface FieldChange {

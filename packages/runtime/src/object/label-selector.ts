@@ -1,5 +1,5 @@
 /** Label selectors in query form, such as `app=web,tier in (a,b)`, as predicates. */
-import { LabelSelectorError, meetsRequirement, parseLabelRequirements } from '@k8sop/builders/syntax';
+import { LabelSelectorError, meetsRequirement, parseLabelRequirements } from '@k8sop/builders/internal/syntax';
 import { RuntimeError } from '../errors.ts';
 
 export type LabelMatcher = (labels: Readonly<Record<string, string>>) => boolean;

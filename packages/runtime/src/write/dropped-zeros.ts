@@ -4,7 +4,7 @@
  * changed. Such a rejection therefore stays a failure, but must not delete the object. Pure.
  */
 import { isObject } from '@k8sop/builders/internal';
-import { fieldType } from '@k8sop/builders/schema';
+import { fieldType } from '@k8sop/builders/internal/schema';
 import { isServerStatus, StatusError } from '../client/status-error.ts';
 import { asJson, type JsonArray, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 import { isStoredAs } from './canonical-form.ts';

@@ -1,6 +1,6 @@
 /** JSON merge patches (RFC 7386): the fields that a patch writes, and whether an object has their values. Pure. */
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { valueAt } from '../object/json-pointer.ts';
 import type { JsonObject, JsonValue, KubeObject } from '../object/kube-object.ts';
 

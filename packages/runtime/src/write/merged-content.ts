@@ -4,7 +4,7 @@
  * a table of examples.
  */
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonPatchOperation } from '../client/kube-client.ts';
 import { type Candidates, candidatesIn, positionsIn } from '../object/candidates.ts';
 import { pointerTo, valueAt } from '../object/json-pointer.ts';

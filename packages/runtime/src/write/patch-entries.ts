@@ -13,7 +13,7 @@
  * | changes anything else, or keeps them                       | stay        | never                                   |
  * | is denied, fails otherwise, or both take over 2 s together | stay        | never                                   |
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { BoundedMap } from '../bounded-map.ts';
 import { isServerStatus } from '../client/status-error.ts';
 import type { Clock } from '../clock.ts';

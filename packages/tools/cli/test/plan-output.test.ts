@@ -1,4 +1,10 @@
-import { describeFields, type FieldChange, type Finding, type Plan, type PlanAction } from '@k8sop/operator/plan';
+import {
+  describeFields,
+  type FieldChange,
+  type Finding,
+  type Plan,
+  type PlanAction,
+} from '@k8sop/operator/internal/plan';
 import { expect, it } from 'vitest';
 import { planMarkdown } from '../src/commands/plan/plan-markdown.ts';
 import { planText } from '../src/commands/plan/plan-text.ts';

@@ -8,7 +8,7 @@ import {
   StatusError,
 } from '@k8sop/runtime';
 import { noMetrics, silentLogger } from '@k8sop/runtime/internal';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { LeaseElection } from './lease-election.ts';
 import type { OpenElection } from '../election.ts';

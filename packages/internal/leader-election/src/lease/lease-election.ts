@@ -15,7 +15,7 @@ import {
   sleep,
 } from '@k8sop/runtime';
 import { parseDuration } from '@k8sop/runtime/internal';
-import { isDnsSubdomain } from '@k8sop/builders/syntax';
+import { isDnsSubdomain } from '@k8sop/builders/internal/syntax';
 import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
 import { readPodEnvironment } from '../env.ts';
 import { type GrantedLease, LeaseGate } from '../lease-gate.ts';

@@ -2,10 +2,10 @@
  * Raft leader election among the operator's replicas, described fluently. Immutable; nothing happens before the operator runs.
  */
 import { join } from 'node:path';
-import { namePatterns } from '@k8sop/builders/syntax';
+import { namePatterns } from '@k8sop/builders/internal/syntax';
 import { clusterDomainFrom, parsePodName } from '@k8sop/discovery-dns';
 import { nodeIdOf, RaftError } from '@k8sop/raft-core';
-import { isLoopback, TlsConfig } from '@k8sop/raft-grpc/tls-config';
+import { isLoopback, TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 import type { Duration } from '@k8sop/runtime';
 import { parseDuration } from '@k8sop/runtime/internal';
 import type { CertificateSource, Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';

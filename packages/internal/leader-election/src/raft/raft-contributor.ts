@@ -1,7 +1,7 @@
 /** What Raft adds to an operator's manifests: stable names, a disk for each replica, the peers' port and certificates, RBAC and alerts. */
 import { PolicyRule, Resources, Service, Volume } from '@k8sop/builders';
 import { certificatesOf } from '@k8sop/certificates';
-import type { TlsFiles } from '@k8sop/raft-grpc/tls-config';
+import type { TlsFiles } from '@k8sop/raft-grpc/internal/tls-config';
 import { RuntimeError } from '@k8sop/runtime';
 import type { Alert, ContributedVolume, Contribution, ContributionTarget, Contributor } from '@k8sop/runtime/internal';
 import type { ElectionNeeds } from '../election.ts';

@@ -1,6 +1,6 @@
 /** Without a choice of TLS, a node listens only on loopback, or does not start. */
 import { RaftConfig, RaftNodeManager } from '@k8sop/leader-election';
-import { TlsConfig } from '@k8sop/raft-grpc/tls-config';
+import { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 import { expect, it, vi } from 'vitest';
 
 const raft = new RaftConfig('shop').nodeId(0).namespace('default').serviceName('peers');

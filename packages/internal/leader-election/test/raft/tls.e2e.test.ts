@@ -1,7 +1,7 @@
 /**
  * Mutual TLS between three real nodes: which peers are accepted, how rejections are reported, and certificate rotation.
  */
-import { TlsConfig } from '@k8sop/raft-grpc/tls-config';
+import { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Authority, type SecretContent, writeTrust } from '../../../../raft-grpc/test/certificates.ts';
 import { startNodeOfVersion } from './node-of-another-version.ts';

@@ -9,8 +9,8 @@ import type {
   V1Volume,
   V1VolumeMount,
 } from '@k8sop/builders/k8s/core/v1';
-import { parseQuantity } from '@k8sop/builders/quantity';
-import { isDns1035Label, isDnsLabel, isDnsSubdomain, isQualifiedName } from '@k8sop/builders/syntax';
+import { parseQuantity } from '@k8sop/builders/internal/quantity';
+import { isDns1035Label, isDnsLabel, isDnsSubdomain, isQualifiedName } from '@k8sop/builders/internal/syntax';
 import type { CertificateSource } from '@k8sop/leader-election';
 import { RuntimeError } from '@k8sop/runtime';
 import type { Contributor } from '@k8sop/runtime/internal';

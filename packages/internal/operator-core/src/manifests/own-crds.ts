@@ -1,7 +1,7 @@
 /** The CRDs that the manifests install. None is omitted silently, because Helm would delete it with all its objects. */
 import type { ManifestsInput } from '@k8sop/builders';
 import { groupOf } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type AnyKind, RuntimeError } from '@k8sop/runtime';
 import {
   type ControllerSpec,

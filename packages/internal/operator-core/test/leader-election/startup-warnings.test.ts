@@ -1,6 +1,6 @@
 import { RaftConfig, RaftNodeManager } from '@k8sop/leader-election';
 import { managerWarnings, startupWarnings } from '@k8sop/leader-election/test-support';
-import { TlsConfig } from '@k8sop/raft-grpc/tls-config';
+import { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 import { expect, it, vi } from 'vitest';
 
 const raft = new RaftConfig('bare').nodeId(0).peers({ 0: '127.0.0.1:1' }).port(0);

@@ -3,7 +3,7 @@ import { Deployment, NetworkPolicy, Service } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
 import { RaftConfig } from '@k8sop/leader-election';
 import { Operator } from '@k8sop/operator-core';
-import { TlsConfig } from '@k8sop/raft-grpc/tls-config';
+import { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 import { describe, expect, it } from 'vitest';
 import type { DeployOptions } from '../../src/manifests/deploy-options.ts';
 

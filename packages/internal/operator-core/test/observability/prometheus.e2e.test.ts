@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Secret, Service } from '@k8sop/builders';
 import { LeaseElection, RaftConfig } from '@k8sop/leader-election';
 import { Operator } from '@k8sop/operator-core';
-import { TlsConfig } from '@k8sop/raft-grpc/tls-config';
+import { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 import { Condition } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { requireProgram } from '../../../../tools/apiserver/test/find-program.ts';

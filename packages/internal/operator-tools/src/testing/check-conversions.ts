@@ -8,7 +8,7 @@ import {
   type VersionContent,
 } from '@k8sop/builders/crd';
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type AnyKind, RuntimeError } from '@k8sop/runtime';
 import { type DefinedKind, seededRandom } from '@k8sop/runtime/internal';
 import { conversionFailureOf } from '@k8sop/webhooks';

@@ -6,7 +6,7 @@ import { emitWarning } from 'node:process';
 import type { ApiServer } from '@k8sop/apiserver';
 import { emitWarningOnce } from '@k8sop/builders/internal';
 import { warnOnce } from './own-warnings.ts';
-import type { GoDuration } from '@k8sop/builders/syntax';
+import type { GoDuration } from '@k8sop/builders/internal/syntax';
 import { type Manager, type Operator, partsOf } from '@k8sop/operator-core';
 import {
   type AnyKind,

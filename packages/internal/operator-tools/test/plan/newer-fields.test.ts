@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Container, Deployment } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
-import { kubernetesMinor } from '@k8sop/builders/schema';
+import { kubernetesMinor } from '@k8sop/builders/internal/schema';
 import { Operator } from '@k8sop/operator-core';
 import { saveSnapshot } from '@k8sop/operator-tools/plan';
 import { planUpdate } from '@k8sop/operator-tools/testing';

@@ -1,5 +1,5 @@
 /** A handler for any kind, with the requests that it receives: the arguments of `.mutate()` and `.validate(kind, …)`. */
-import { isDnsLabel, parseLabelRequirements } from '@k8sop/builders/syntax';
+import { isDnsLabel, parseLabelRequirements } from '@k8sop/builders/internal/syntax';
 import {
   type AnyKind,
   type Duration,

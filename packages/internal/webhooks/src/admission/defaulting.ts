@@ -1,6 +1,6 @@
 /** Calls the functions of `.defaults()`, and sets the values that an object lacks. */
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject, ResourceKind } from '@k8sop/runtime';
 import type { AdmissionRequest, Defaulter } from './admission-handlers.ts';
 import { copyOf, memberOf, objectFrom } from '../json-object.ts';

@@ -6,7 +6,7 @@
  */
 import type { JsonPatchOperation } from '@k8sop/builders';
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { stringify } from 'safe-stable-stringify';
 import { memberOf } from '../json-object.ts';
 

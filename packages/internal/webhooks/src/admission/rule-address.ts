@@ -3,7 +3,7 @@
  * configurations hold these paths, so the format must not change.
  */
 import { createHash } from 'node:crypto';
-import type { Requirement } from '@k8sop/builders/syntax';
+import type { Requirement } from '@k8sop/builders/internal/syntax';
 import { rulePath } from '../webhook-paths.ts';
 
 interface Selector {

@@ -1,6 +1,6 @@
 /** The webhooks of a controller's rules: their names, their paths, and the requests that the API server sends to them. */
 import { groupOf } from '@k8sop/builders/internal';
-import { parseLabelRequirements } from '@k8sop/builders/syntax';
+import { parseLabelRequirements } from '@k8sop/builders/internal/syntax';
 import type { ResourceKind } from '@k8sop/runtime';
 import { isDefinedKind } from '@k8sop/runtime/internal';
 import type { AdmissionRequest } from './admission-handlers.ts';

@@ -6,7 +6,7 @@ import {
   renamedKeysIn,
   unlimitedListCount,
 } from '@k8sop/builders/internal';
-import { unknownFields } from '@k8sop/builders/schema';
+import { unknownFields } from '@k8sop/builders/internal/schema';
 import type { KubeObject } from '@k8sop/runtime';
 import { conversionFailureOf } from '../conversion-annotations.ts';
 import type { VersionedObject } from '../conversion/converter.ts';

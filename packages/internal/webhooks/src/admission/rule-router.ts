@@ -4,7 +4,7 @@
  */
 import { dirname } from 'node:path/posix';
 import { groupOf } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { parseLabelSelector, redactedMessageOf } from '@k8sop/runtime/internal';
 import { defaultingPath, rulePath, validationPath } from '../webhook-paths.ts';

@@ -1,6 +1,6 @@
 /** How the API server treats the values of a kind: which lists have keys, and which values are the same to it. */
 import type { CustomResourceDefinition, StructuralSchema } from '@k8sop/builders/crd';
-import { anyDefinitionOf, typeOfKind } from '@k8sop/builders/schema';
+import { anyDefinitionOf, typeOfKind } from '@k8sop/builders/internal/schema';
 import type { AnyKind } from '@k8sop/runtime';
 import { isDefinedKind } from '@k8sop/runtime/internal';
 import { fieldSchema } from '../conversion/remainder.ts';
@@ -8,7 +8,7 @@ import { fieldSchema } from '../conversion/remainder.ts';
 export interface Shape {
   /** Of a member of this object, or, whatever the name, of an item of this list. */
   readonly at: (name: string) => Shape;
-  /** As the definitions of `@k8sop/builders/schema` write it, such as `q` or `@core.PodSpec`. Undefined in a custom resource. */
+  /** As the definitions of `@k8sop/builders/internal/schema` write it, such as `q` or `@core.PodSpec`. Undefined in a custom resource. */
   readonly type?: string;
   /** Whether this list is a set, or a custom resource's list with keys. */
   readonly isKeyed?: boolean;

@@ -3,9 +3,9 @@
  * built-in or keyed list. The API server defaults an item between two invocations, so the two are seldom equal as JSON. Pure.
  */
 import { hash } from 'node:crypto';
-import { sameQuantity } from '@k8sop/builders/quantity';
+import { sameQuantity } from '@k8sop/builders/internal/quantity';
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { stringify } from 'safe-stable-stringify';
 import { type JsonObject, memberOf, objectFrom } from '../json-object.ts';
 import { type Shape, shapeOfType, unknownShape } from './shape.ts';

@@ -13,7 +13,7 @@ import {
   type VersionContent,
 } from '@k8sop/builders/crd';
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { type DefinedKind, redactedMessageOf } from '@k8sop/runtime/internal';
 import {

@@ -1,5 +1,5 @@
 /** Finds the hidden list items that would change what a client has written, such as a second target that becomes the first. Pure. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { HiddenList, Restores } from './remainder.ts';
 
 /**

@@ -6,7 +6,7 @@
  */
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { redactedMessageOf } from '@k8sop/runtime/internal';
 import { memberOf, objectFrom } from '../json-object.ts';
 import { placeholder } from './placeholders.ts';

@@ -1,7 +1,7 @@
 /** Step 2 of a conversion for server-side apply: converts the object, and leaves out each field whose mark the API server has pruned. */
 import type { VersionContent } from '@k8sop/builders/crd';
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { ApplyCall } from './apply-call.ts';
 import { type Marked, markOf } from './apply-marks.ts';
 import { attempt } from '../attempt.ts';

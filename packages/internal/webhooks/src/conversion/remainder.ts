@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import type { StructuralSchema } from '@k8sop/builders/crd';
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { stringify } from 'safe-stable-stringify';
 import { copyOf, memberOf, objectFrom } from '../json-object.ts';
 

@@ -18,7 +18,7 @@ import {
   type VersionContent,
 } from '@k8sop/builders/crd';
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { attempt } from '../attempt.ts';
 import { remainderAnnotation } from '../conversion-annotations.ts';
 import { type JsonObject, memberOf, objectFrom, parseJson } from '../json-object.ts';

@@ -9,7 +9,7 @@ import {
   MutatingWebhookConfiguration,
   ValidatingWebhookConfiguration,
 } from '@k8sop/builders/kinds';
-import { parseLabelRequirements } from '@k8sop/builders/syntax';
+import { parseLabelRequirements } from '@k8sop/builders/internal/syntax';
 import type { BundleTarget, ClientConfig } from '@k8sop/certificates';
 import type { DefinedKind } from '@k8sop/runtime/internal';
 import { losesData, needsGuard, needsRefresh, specChanged } from '../admission/conversion-guard.ts';

@@ -1,5 +1,5 @@
 /** Uses of `ctx` that would not do what they seem to. Each function throws the RuntimeError `OPTION_INVALID`, with the way out. Pure. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { RuntimeError } from '../../errors.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import { refersToKind } from '../../object/owner-ref.ts';

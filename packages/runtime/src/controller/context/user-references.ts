@@ -1,5 +1,5 @@
 /** Checks the manifests and references that users write into their objects, before any part of them becomes a URL. */
-import { isDnsLabel } from '@k8sop/builders/syntax';
+import { isDnsLabel } from '@k8sop/builders/internal/syntax';
 import { isPathSegment } from '../../client/api-paths.ts';
 import { RuntimeError } from '../../errors.ts';
 import { assertAwaited } from '../../object/assert-awaited.ts';

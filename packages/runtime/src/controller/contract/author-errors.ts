@@ -1,6 +1,6 @@
 /** Errors that authors throw to control requeueing. Any other error is retried with backoff. */
 
-import type { GoDuration } from '@k8sop/builders/syntax';
+import type { GoDuration } from '@k8sop/builders/internal/syntax';
 import { markErrorClass } from '../../error-mark.ts';
 import { type Duration, parseDuration } from './duration.ts';
 

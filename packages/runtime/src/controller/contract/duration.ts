@@ -3,7 +3,7 @@
  * unit. Inside the runtime everything is a number whose name ends in `Ms`.
  */
 
-import { parseGoDuration } from '@k8sop/builders/syntax';
+import { parseGoDuration } from '@k8sop/builders/internal/syntax';
 import { RuntimeError } from '../../errors.ts';
 
 /** A number and its unit. Fractions are allowed (`'1.5h'`), signs are not. */

@@ -2,7 +2,7 @@
  * A handler that changes its own object's labels or annotations has built its children from the earlier ones, and its own write triggers
  * no reconcile. So one follow-up does. That causes no third, or a timestamp in an annotation would loop. Pure.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { withCachedAnnotations } from '../../cache/projection.ts';
 import { asJson, type KubeObject } from '../../object/kube-object.ts';
 import type { Trigger } from '../../queue/trigger.ts';

@@ -1,6 +1,6 @@
 /** The part of a stored status that a field manager has set, as `managedFields` records it, without the server's defaults. Pure. */
 import { isObject } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { candidatesIn } from '../../object/candidates.ts';
 import {
   asJson,

@@ -1,5 +1,5 @@
 /** The plugin PersistentVolumeClaimResize: a claim grows only if its StorageClass allows that. */
-import { compareQuantities } from '@k8sop/builders/quantity';
+import { compareQuantities } from '@k8sop/builders/internal/quantity';
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden, type ResourceName } from '../rest/reply/status-error.ts';
 import { amountsOf } from '../schema/builtin/pod/pod-totals.ts';

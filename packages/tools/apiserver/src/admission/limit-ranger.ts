@@ -3,7 +3,7 @@
  *
  * @see https://kubernetes.io/docs/concepts/policy/limit-range/
  */
-import { compareQuantities, formatQuantity, type QuantityValue } from '@k8sop/builders/quantity';
+import { compareQuantities, formatQuantity, type QuantityValue } from '@k8sop/builders/internal/quantity';
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden, type ResourceName } from '../rest/reply/status-error.ts';
 import { changeEach } from '../schema/builtin/fill.ts';

@@ -4,7 +4,7 @@
  *
  * Not here: schema defaults (`schema/builtin`).
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { StatusError } from '../rest/reply/status-error.ts';
 import { withDefaults } from '../rest/write/conform-to-schema.ts';

@@ -3,8 +3,8 @@
  *
  * @see https://kubernetes.io/docs/concepts/containers/runtime-class/
  */
-import { sameQuantity } from '@k8sop/builders/quantity';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameQuantity } from '@k8sop/builders/internal/quantity';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden } from '../rest/reply/status-error.ts';
 import { nameOrGenerateName } from '../rest/write/object-metadata.ts';

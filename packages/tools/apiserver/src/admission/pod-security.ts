@@ -4,7 +4,7 @@
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-admission/
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden, invalid, type ResourceName } from '../rest/reply/status-error.ts';
 import type { FieldError } from '../schema/field-error.ts';

@@ -3,7 +3,7 @@
  *
  * @see https://kubernetes.io/docs/concepts/policy/resource-quotas/
  */
-import { parseQuantity, type QuantityValue } from '@k8sop/builders/quantity';
+import { parseQuantity, type QuantityValue } from '@k8sop/builders/internal/quantity';
 import { isHugePages } from '../schema/builtin/resource-names.ts';
 import { roundUp } from '../schema/rules/quantity-sums.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';

@@ -2,7 +2,7 @@
  * The ResourceQuota plugin: rejects writes that would exceed a quota, and charges those it admits. A quota takes effect
  * once the quota controller has filled in its status.
  */
-import { compareQuantities, formatQuantity } from '@k8sop/builders/quantity';
+import { compareQuantities, formatQuantity } from '@k8sop/builders/internal/quantity';
 import type { ApiCore } from '../rest/api-core.ts';
 import { forbidden } from '../rest/reply/status-error.ts';
 import type { ObjectRequest } from '../rest/write/write-context.ts';

@@ -4,7 +4,7 @@
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/#privilege-escalation-prevention-and-bootstrapping
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { forbidden, notFound, type ResourceName } from '../rest/reply/status-error.ts';
 import type { Authorizer } from '../rest/auth/authorizer.ts';
 import type { UserInfo } from '../rest/auth/user-info.ts';

@@ -2,7 +2,7 @@
  * IP addresses and networks as numbers, parsed as strictly as Kubernetes does: no leading zeros, no zones, no IPv4 addresses
  * mapped to IPv6.
  */
-import { type Cidr, containsCidr, type IpAddress, parseCidr, parseIp } from '@k8sop/builders/syntax';
+import { type Cidr, containsCidr, type IpAddress, parseCidr, parseIp } from '@k8sop/builders/internal/syntax';
 
 export function parseStrictIp(text: string): IpAddress | undefined {
   const address = parseIp(text);

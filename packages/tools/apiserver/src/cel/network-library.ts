@@ -3,7 +3,7 @@
  *
  * @see https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-ip-address-library
  */
-import { type Cidr, containsCidr, type IpAddress, maskCidr } from '@k8sop/builders/syntax';
+import { type Cidr, containsCidr, type IpAddress, maskCidr } from '@k8sop/builders/internal/syntax';
 import { CelError } from './cel-error.ts';
 import { CelOpaque } from './cel-value.ts';
 import { formatIp, formatNetwork, holdsIp, inNetwork, parseNetwork, parseStrictIp } from './ip-address.ts';

@@ -3,7 +3,12 @@
  *
  * @see https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-quantity-library
  */
-import { compareQuantities, formatQuantity, parseQuantity, type QuantityValue } from '@k8sop/builders/quantity';
+import {
+  compareQuantities,
+  formatQuantity,
+  parseQuantity,
+  type QuantityValue,
+} from '@k8sop/builders/internal/quantity';
 import { whyNoQuantity } from '../schema/quantity-problem.ts';
 import { CelError } from './cel-error.ts';
 import { CelOpaque } from './cel-value.ts';

@@ -2,7 +2,7 @@
  * Validates a value against the CEL rules of its schema. All rules share a cost budget and each call has a limit;
  * exceeding either stops validation with an error.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { FieldError } from '../schema/field-error.ts';
 import {
   duplicate,

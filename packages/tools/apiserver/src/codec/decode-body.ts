@@ -1,6 +1,6 @@
 /** Request bodies: JSON, YAML and protobuf. Other media types are rejected. */
 import { nestsDeeperThan } from '@k8sop/builders/internal';
-import { kubectlYaml } from '@k8sop/builders/kubectl-yaml';
+import { kubectlYaml } from '@k8sop/builders/internal/kubectl-yaml';
 import { parseAllDocuments } from 'yaml';
 import type { JsonValue } from '../schema/schema-node.ts';
 import { decodeProtobuf } from './decode-protobuf.ts';

@@ -2,7 +2,7 @@
  * Decides the accepted names of a CRD. Within a group, the first CRD keeps a name; a later one that requests it waits
  * until the name is free.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Collection } from '../store/collection.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { objectAt, textAt, textsAt } from '../store/read-member.ts';

@@ -4,7 +4,7 @@
  *
  * Not here: which names are accepted (`accepted-names.ts`).
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { qualified } from '../rest/reply/status-error.ts';
 import type { RequestInfo } from '../rest/request-info.ts';

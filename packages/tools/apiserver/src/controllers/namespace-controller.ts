@@ -2,7 +2,7 @@
  * Deletes the contents of terminating namespaces, and then the namespaces. The namespace's conditions list the objects
  * that finalizers block.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { admitDeletion } from '../admission/admit-deletion.ts';
 import type { ApiCore } from '../rest/api-core.ts';
 import { StatusError } from '../rest/reply/status-error.ts';

@@ -1,5 +1,5 @@
 /** Reports the usage of each ResourceQuota in its status. Creates are charged by the admission plugin. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { coversResource, isInScope, usageOf } from '../admission/quota-usage.ts';
 import type { ApiCore } from '../rest/api-core.ts';
 import { trackFields } from '../rest/write/track-fields.ts';

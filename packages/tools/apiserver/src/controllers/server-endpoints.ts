@@ -1,6 +1,6 @@
 /** The endpoints of the service `default/kubernetes`: where this server listens. */
 import { isIP } from 'node:net';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { ApiCore } from '../rest/api-core.ts';
 import { storeKey } from '../rest/resource/served-resource.ts';
 import { newMetadata } from '../rest/write/object-metadata.ts';

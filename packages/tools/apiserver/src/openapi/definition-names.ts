@@ -1,5 +1,5 @@
 /** The names that types have in OpenAPI documents: `core.PodSpec` is `io.k8s.api.core.v1.PodSpec`. */
-import { kubernetesMinor } from '@k8sop/builders/schema';
+import { kubernetesMinor } from '@k8sop/builders/internal/schema';
 import { builtinResources, packageOf } from '../schema/bundle.ts';
 
 const metaPackage = 'io.k8s.apimachinery.pkg.apis.meta.v1';

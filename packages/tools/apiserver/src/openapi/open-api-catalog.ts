@@ -2,7 +2,7 @@
  * The OpenAPI documents of everything that is served: the `/openapi/v3` index with content hashes, one document per
  * group-version, and `/openapi/v2`, which is large enough without descriptions. Documents are built on demand.
  */
-import { kubernetesMinor } from '@k8sop/builders/schema';
+import { kubernetesMinor } from '@k8sop/builders/internal/schema';
 import { createHash } from 'node:crypto';
 import { encodeSwagger } from './encode-swagger.ts';
 import { openApiDocument, type OpenApiResource } from './open-api-document.ts';

@@ -9,7 +9,7 @@
  *
  * @see https://github.com/evanphx/json-patch/tree/v4.13.0
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import { setMember } from '../store/set-member.ts';

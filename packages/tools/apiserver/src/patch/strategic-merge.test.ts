@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { definitionSchema } from '../schema/bundle.ts';
 import type { JsonObject } from '../store/kube-object.ts';
-import { strategicMerge } from '@k8sop/builders/schema';
+import { strategicMerge } from '@k8sop/builders/internal/schema';
 
 const podSpec = definitionSchema('core.PodSpec');
 const objectMeta = definitionSchema('meta.ObjectMeta');

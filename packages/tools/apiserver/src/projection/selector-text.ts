@@ -1,5 +1,5 @@
 /** Label selectors as strings: `app=web,tier in (a,b)`, sorted by key. */
-import { formatSelector } from '@k8sop/builders/syntax';
+import { formatSelector } from '@k8sop/builders/internal/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
 import { isJsonObject } from '../store/kube-object.ts';
 

@@ -2,9 +2,9 @@
  * The built-in API of Kubernetes 1.36: its resources, and their schemas compiled from the generated bundle on first use.
  *
  * Not here: the table of resources (`builtin-resource-table.ts`); the generated text and its grammar, which builders read,
- * too (`@k8sop/builders/schema`).
+ * too (`@k8sop/builders/internal/schema`).
  */
-import { definitionsText } from '@k8sop/builders/schema';
+import { definitionsText } from '@k8sop/builders/internal/schema';
 import { builtinResourceTable, subresourceVerbs } from './builtin-resource-table.ts';
 import { compileDefinition, type DefinitionText } from './compile-definition.ts';
 import type { ResourceInfo, SubresourceInfo } from './resource-info.ts';

@@ -5,7 +5,7 @@
  * (`cel/crd-rule-errors.ts`).
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { crdRuleErrors } from '../cel/crd-rule-errors.ts';
 import { resolveFieldPath } from '../cel/field-path.ts';
 import { ruleErrors } from '../cel/rule-errors.ts';

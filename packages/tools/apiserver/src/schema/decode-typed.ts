@@ -7,7 +7,7 @@
  */
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import { setMember } from '../store/set-member.ts';
-import { canonicalQuantity, quantityProblem } from '@k8sop/builders/quantity';
+import { canonicalQuantity, quantityProblem } from '@k8sop/builders/internal/quantity';
 import { whyNoQuantity } from './quantity-problem.ts';
 import type { JsonValue, SchemaNode } from './schema-node.ts';
 import { canonicalTimestamp, timestampProblem } from './timestamp.ts';

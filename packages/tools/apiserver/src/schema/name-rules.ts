@@ -3,7 +3,7 @@
  *
  * @see https://kubernetes.io/docs/concepts/overview/working-with-objects/names/
  */
-import { namePatterns } from '@k8sop/builders/syntax';
+import { namePatterns } from '@k8sop/builders/internal/syntax';
 
 /** Problems of a name, usually none or one. */
 export type NameRule = (name: string) => string[];

@@ -4,7 +4,7 @@
  *
  * Not here: rules of one kind (`builtin/kind-rules.ts`).
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';
 import type { FieldError } from './field-error.ts';
 import { forbidden, invalidValue, required, tooLong } from './field-errors.ts';

@@ -1,5 +1,5 @@
 /** Why a string is not a quantity, in Kubernetes' wording. */
-import { quantityProblem } from '@k8sop/builders/quantity';
+import { quantityProblem } from '@k8sop/builders/internal/quantity';
 
 /** @param text A string that `parseQuantity` rejects. */
 export function whyNoQuantity(text: string): string {

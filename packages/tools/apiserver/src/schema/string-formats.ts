@@ -4,7 +4,7 @@
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#validation
  */
-import { parseIp } from '@k8sop/builders/syntax';
+import { parseIp } from '@k8sop/builders/internal/syntax';
 import { parseRequestUri } from '../cel/request-uri.ts';
 import { dns1123Label, dns1123Subdomain } from './name-rules.ts';
 import { isAddress, parseRange } from './rules/text-checks.ts';

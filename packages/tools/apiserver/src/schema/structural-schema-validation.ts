@@ -4,7 +4,7 @@
  *
  * @see https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { compileExpression, weightOf } from '../cel/regular-expression.ts';
 import { ruleFormErrors } from '../cel/rule-form-errors.ts';
 import { isJsonObject, type JsonObject } from '../store/kube-object.ts';

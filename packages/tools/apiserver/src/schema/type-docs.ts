@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageFolder } from '@k8sop/builders/files';
+import { packageFolder } from '@k8sop/builders/internal/files';
 
 export interface TypeDocs {
   readonly text: string;

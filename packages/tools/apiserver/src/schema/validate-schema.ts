@@ -4,7 +4,7 @@
  *
  * Not here: rules about whole objects (metadata, embedded objects, list types); see `validate-custom-resource.ts`.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type CompiledExpression, compileExpression } from '../cel/regular-expression.ts';
 import { isJsonObject } from '../store/kube-object.ts';
 import { objectAt, textAt, textsAt } from '../store/read-member.ts';

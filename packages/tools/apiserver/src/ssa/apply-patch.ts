@@ -5,7 +5,7 @@
  * Not here: reading the request, the checks of uid, resourceVersion and name, defaulting and validation of the result.
  * @see https://kubernetes.io/docs/reference/using-api/server-side-apply/
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { type Comparison, compareObjects, type VersionView, type ViewOfVersion } from './compare.ts';

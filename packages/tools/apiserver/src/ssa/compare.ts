@@ -4,7 +4,7 @@
  *
  * Not here: who owns the changed paths (track-update.ts, apply-patch.ts).
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonValue } from '../schema/schema-node.ts';
 import type { JsonObject } from '../store/kube-object.ts';
 import { emptySet, type FieldSet, fieldNode, leafSet } from './field-set.ts';

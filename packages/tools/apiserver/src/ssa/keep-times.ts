@@ -1,5 +1,5 @@
 /** A write that would change only the timestamps in managedFields is a no-op. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '../store/kube-object.ts';
 import { decodeManagers, equalOwnership } from './managers.ts';
 import { withManagedFields } from './track-update.ts';

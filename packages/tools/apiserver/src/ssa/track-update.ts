@@ -5,7 +5,7 @@
  * Not here: server-side apply (apply-patch.ts).
  * @see https://kubernetes.io/docs/reference/using-api/server-side-apply/#managers
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonValue, SchemaNode } from '../schema/schema-node.ts';
 import type { JsonObject, KubeObject } from '../store/kube-object.ts';
 import { type Comparison, compareObjects, type ViewOfVersion } from './compare.ts';

@@ -7,7 +7,7 @@ import type {
   V2HorizontalPodAutoscalerCondition,
   V2HorizontalPodAutoscalerStatus,
 } from '@k8sop/builders/k8s/autoscaling/v2';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { timestamp } from '../store/clock.ts';
 import type { KubeObject } from '../store/kube-object.ts';
 import type { Cluster } from './cluster.ts';

@@ -1,7 +1,7 @@
 /** Previous templates of StatefulSets and DaemonSets, which `kubectl rollout undo` restores. */
 import type { V1ControllerRevision, V1DaemonSet, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Cluster } from './cluster.ts';
 import { claim, ownerReference } from './owners.ts';
 import { templateHash } from './pod-template.ts';

@@ -2,7 +2,7 @@
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
 import type { V1OwnerReference } from '@k8sop/builders/k8s/meta/v1';
 import type { V1PodDisruptionBudget, V1PodDisruptionBudgetStatus } from '@k8sop/builders/k8s/policy/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { timestamp } from '../store/clock.ts';
 import type { Cluster } from './cluster.ts';
 import type { Controller } from './controller.ts';

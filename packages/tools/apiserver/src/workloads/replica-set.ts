@@ -1,7 +1,7 @@
 /** ReplicaSets and ReplicationControllers, their older form: maintains the desired number of pods. */
 import type { V1ReplicaSetCondition, V1ReplicaSetStatus } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { StatusError } from '../rest/reply/status-error.ts';
 import { timestamp } from '../store/clock.ts';
 import type { Cluster } from './cluster.ts';

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { loadModule } from '@k8sop/builders/command';
 import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
-import { closest } from '@k8sop/builders/schema';
+import { closest } from '@k8sop/builders/internal/schema';
 import type { Config, TargetConfig } from '../config.ts';
 import { CommandError } from './command-error.ts';
 import { messageOf } from './command.ts';

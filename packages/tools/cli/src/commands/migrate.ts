@@ -1,5 +1,5 @@
 /** `k8sop migrate`: prepares the objects in a cluster for the removal of an old version. */
-import { migrate } from '@k8sop/operator/migrate';
+import { migrate } from '@k8sop/operator/internal/migrate';
 import { HttpKubeClient } from '@k8sop/runtime';
 import { type Command, readArguments } from './command.ts';
 import { loadWithEnvironment } from './manifest-options.ts';

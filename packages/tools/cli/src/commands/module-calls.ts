@@ -10,8 +10,8 @@ import {
   resolved,
   type SourceProblem,
   type TypeScriptProject,
-} from '@k8sop/builders/typescript';
-import type { ContextCall } from '@k8sop/operator/plan';
+} from '@k8sop/builders/internal/typescript';
+import type { ContextCall } from '@k8sop/operator/internal/plan';
 import type { CallExpression, Node, ObjectLiteralExpression, SourceFile, Type, TypeReference } from 'typescript-5.9';
 
 /** The position of each method's options. */

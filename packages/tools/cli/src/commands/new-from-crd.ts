@@ -2,7 +2,7 @@
 import { schemaReader } from '@k8sop/apiserver';
 import { type KubeObject, manifests } from '@k8sop/builders';
 import { readDocuments, type TypesModule, typesModule } from '@k8sop/builders/command';
-import { smallestObjects } from '@k8sop/operator/plan';
+import { smallestObjects } from '@k8sop/operator/internal/plan';
 import { messageOf, UsageError } from './command.ts';
 
 type Kind = TypesModule['kinds'][number];

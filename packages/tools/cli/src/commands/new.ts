@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { isDns1035Label, shellWord } from '@k8sop/builders/syntax';
+import { isDns1035Label, shellWord } from '@k8sop/builders/internal/syntax';
 import { onAllInOne } from './all-in-one.ts';
 import { type Command, onlyOne, type Output, readArguments, UsageError } from './command.ts';
 import { sourcesFromCrd } from './new-from-crd.ts';

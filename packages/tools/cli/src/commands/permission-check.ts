@@ -6,7 +6,7 @@ import {
   missingChildrenWarnings,
   missingDeclarationFor,
   requiresDeclarations,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 import { Manager, Operator, RuntimeError } from '@k8sop/operator';
 import { configAbove } from './config-above.ts';
 import { type ModuleCalls, moduleCalls } from './module-calls.ts';

@@ -2,7 +2,7 @@
 import { dirname, relative, resolve } from 'node:path';
 import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
 import type { DeployOptions } from '@k8sop/operator';
-import { readEnvironment } from '@k8sop/operator/plan';
+import { readEnvironment } from '@k8sop/operator/internal/plan';
 import { type ClusterAuth, openClusterAuth } from '@k8sop/runtime';
 import type { TargetConfig } from '../config.ts';
 import { CommandError } from './command-error.ts';

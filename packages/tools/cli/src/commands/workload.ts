@@ -1,7 +1,7 @@
 /** Finds the operator's workload, and the Role of its leader election, among its manifests. */
 import type { KubeObject } from '@k8sop/builders';
 import type { V1Container, V1PodSpec } from '@k8sop/builders/k8s/core/v1';
-import { electionRoles } from '@k8sop/operator/plan';
+import { electionRoles } from '@k8sop/operator/internal/plan';
 
 /** The operator's Deployment or StatefulSet. */
 export interface Workload extends KubeObject {

@@ -5,7 +5,7 @@ import {
   type IdentifyAnswer,
   type JoinAnswer,
 } from '@k8sop/raft-core';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it } from 'vitest';
 import { TwoObjects } from '../../../test/raft/two-objects.ts';
 import { MembershipConfigMap } from './membership-config-map.ts';

@@ -6,7 +6,7 @@ import {
   type IdentifyAnswer,
   type NodeId,
 } from '@k8sop/raft-core';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it } from 'vitest';
 import { TwoObjects } from '../../../test/raft/two-objects.ts';
 import { readReplicas } from '../membership/wanted-replicas.ts';

@@ -5,7 +5,7 @@
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { CertificateKeeper } from '@k8sop/certificates';
 import { RaftError } from '@k8sop/raft-core';
-import type { TlsFiles } from '@k8sop/raft-grpc/tls-config';
+import type { TlsFiles } from '@k8sop/raft-grpc/internal/tls-config';
 import { sleep } from '@k8sop/runtime';
 import type { ElectionPorts, OpenElection } from '../../election.ts';
 import type { RaftSettings } from '../protocol/raft-settings.ts';

@@ -1,4 +1,4 @@
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { expect, it } from 'vitest';
 import { LifecycleReports } from './lifecycle-reports.ts';
 

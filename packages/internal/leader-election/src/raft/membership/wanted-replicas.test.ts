@@ -1,5 +1,5 @@
 import { type KubeClient, sleep, StatusError } from '@k8sop/runtime';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it } from 'vitest';
 import { ReplicaTracker, watchReplicas } from './wanted-replicas.ts';
 

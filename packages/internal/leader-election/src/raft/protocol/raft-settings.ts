@@ -1,6 +1,6 @@
 /** A Raft node's settings as plain data: it is sent to the consensus thread. Made by `RaftConfig`, never by hand. */
 import { type NodeId, nodeIdOf } from '@k8sop/raft-core';
-import type { TlsConfig } from '@k8sop/raft-grpc/tls-config';
+import type { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 
 export interface RaftSettings {
   readonly clusterName: string;

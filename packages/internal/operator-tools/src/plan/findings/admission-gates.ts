@@ -8,7 +8,7 @@ import type {
   V1ValidatingWebhookConfiguration,
 } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import { groupOf } from '@k8sop/builders/internal';
-import { matchesSelector, sameJson } from '@k8sop/builders/syntax';
+import { matchesSelector, sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import { groupKind, resourceName } from '../identity.ts';
 import { gateKinds } from '../input/gate-kinds.ts';

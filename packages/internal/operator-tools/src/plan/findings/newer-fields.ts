@@ -3,7 +3,7 @@
  * so the plan cannot predict a write that sets or removes one.
  */
 import type { KubeObject as Manifest } from '@k8sop/builders';
-import { kubernetesMinor, unknownFields } from '@k8sop/builders/schema';
+import { kubernetesMinor, unknownFields } from '@k8sop/builders/internal/schema';
 import type { ControllerSpec } from '@k8sop/runtime/internal';
 import type { KubeObject } from '@k8sop/runtime';
 import type { WriteRequest } from '../input/server-dry-run.ts';

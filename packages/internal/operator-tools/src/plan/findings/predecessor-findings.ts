@@ -1,6 +1,6 @@
 /** The webhooks of another program on the kinds that the operator takes over, and what a release would take away from that program's CRD. */
 import { groupOf, isCrd, isCustom } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { reconciles } from '@k8sop/operator-core';

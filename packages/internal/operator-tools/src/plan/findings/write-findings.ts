@@ -1,6 +1,6 @@
 /** Decides whether each change of a plan is as harmless as it looks: by the allow-list, the admission gates, and the real server. */
 import { isCustom } from '@k8sop/builders/internal';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import type { DryRun, DryRunResult, WriteRequest } from '../input/server-dry-run.ts';
 import { isDisruptive, note, pluralOf } from '../plan.ts';

@@ -7,7 +7,7 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { FileError, maxFileMebibytes, maxFileNesting, readText } from '@k8sop/builders/files';
+import { FileError, maxFileMebibytes, maxFileNesting, readText } from '@k8sop/builders/internal/files';
 import { nestsDeeperThan } from '@k8sop/builders/internal';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';
 import { objectId } from '../identity.ts';

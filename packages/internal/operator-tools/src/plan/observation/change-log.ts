@@ -1,7 +1,7 @@
 /** The history of each object that changes during a plan: its first and last state, and what happened in between. */
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject, StatusCause } from '@k8sop/runtime';
 import { objectId } from '../identity.ts';
 import type { WriteRequest } from '../input/server-dry-run.ts';

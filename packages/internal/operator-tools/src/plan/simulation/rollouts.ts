@@ -7,7 +7,7 @@ import type { V1DaemonSet, V1Deployment, V1StatefulSet } from '@k8sop/builders/k
 import type { V1Job } from '@k8sop/builders/k8s/batch/v1';
 import type { V1PersistentVolumeClaim } from '@k8sop/builders/k8s/core/v1';
 import { kindOf } from '@k8sop/builders/kinds';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type Clock, isStatusError, type KubeClient, type KubeObject, type ResourceKind } from '@k8sop/runtime';
 import { groupKind, objectId } from '../identity.ts';
 

@@ -7,7 +7,7 @@ import { type DeployedSpec, partsOf, reconciles } from '@k8sop/operator-core';
 import type { DeployOptions } from '@k8sop/operator-core/manifests';
 import { type KubeObject, type Logger, type ResourceKind } from '@k8sop/runtime';
 import { currentReconcile, noMetrics, silentLogger } from '@k8sop/runtime/internal';
-import { ManualClock } from '@k8sop/runtime/testing';
+import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { hasWebhooks } from '@k8sop/webhooks';
 import type { LocalWebhooks } from '@k8sop/webhooks/server';
 import { ruleWebhooks } from '@k8sop/webhooks/tools';

@@ -3,7 +3,7 @@
  * write, and twice as far each time that nothing was written. So a plan takes a few dozen steps, however many timers there are.
  */
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
-import type { ManualClock } from '@k8sop/runtime/testing';
+import type { ManualClock } from '@k8sop/runtime/internal/testing';
 import type { ChangeLog } from '../observation/change-log.ts';
 import type { ReconcileMonitor } from '../observation/reconcile-monitor.ts';
 

@@ -4,7 +4,7 @@
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy/
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { CelError } from '../../cel/cel-error.ts';
 import type { CelValue } from '../../cel/cel-value.ts';
 import { PolicyExpressions } from '../../cel/policy-expressions.ts';

@@ -1,5 +1,5 @@
 /** Calls mutating webhooks sequentially, ordered by name. Each receives the previous one's result. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { decodeJson } from '../../codec/decode-body.ts';
 import { applyJsonPatch, type JsonPatchOperation } from '../../patch/json-patch.ts';
 import type { ApiCore } from '../../rest/api-core.ts';

@@ -1,5 +1,5 @@
 /** The `labelSelector` parameter of lists and watches. */
-import { LabelSelectorError, meetsRequirement, parseLabelRequirements } from '@k8sop/builders/syntax';
+import { LabelSelectorError, meetsRequirement, parseLabelRequirements } from '@k8sop/builders/internal/syntax';
 import { labelValueRule, type NameRule, qualifiedName } from '../../schema/name-rules.ts';
 import { badRequest } from '../reply/status-error.ts';
 

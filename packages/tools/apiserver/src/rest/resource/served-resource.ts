@@ -1,5 +1,5 @@
 /** One resource in one group-version, with everything needed to serve it. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Conversion } from '../../conversion/conversion-webhook.ts';
 import type { ConvertedCollection } from '../../conversion/converted-collection.ts';
 import type { CrdVersion } from '../../schema/crd-model.ts';

@@ -4,7 +4,7 @@
  * Guarantees: an object with finalizers stays until the last one is removed; deleting it again can change its
  * propagation policy or shorten its grace period.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { admitDeletion } from '../../admission/admit-deletion.ts';
 import { admitNamespaceDeletion } from '../../admission/namespace-lifecycle.ts';
 import { timestamp } from '../../store/clock.ts';

@@ -1,5 +1,5 @@
 /** When `metadata.generation` is incremented. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '../../store/kube-object.ts';
 import type { ServedResource } from '../resource/served-resource.ts';
 

@@ -3,7 +3,7 @@
  *
  * Not here: defaults and validation of fields (schema).
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { withRequester } from '../../admission/certificate-signers.ts';
 import { fill } from '../../schema/builtin/fill.ts';
 import { withStoredVersions } from '../../schema/crd-defaults.ts';

@@ -1,5 +1,5 @@
 /** The metadata fields that belong to the server: set on creation, carried over on every update. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { timestamp } from '../../store/clock.ts';
 import { canonicalMetadata, type KubeObject, type ObjectMeta, type OwnerReference } from '../../store/kube-object.ts';
 import { generateName } from '../../store/random-source.ts';

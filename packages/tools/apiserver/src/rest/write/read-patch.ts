@@ -2,7 +2,7 @@
 import { decodeJson } from '../../codec/decode-body.ts';
 import { applyJsonPatch, type JsonPatchOperation } from '../../patch/json-patch.ts';
 import { mergePatch } from '../../patch/merge-patch.ts';
-import { strategicMerge } from '@k8sop/builders/schema';
+import { strategicMerge } from '@k8sop/builders/internal/schema';
 import type { JsonValue, SchemaNode } from '../../schema/schema-node.ts';
 import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
 import { badRequest, internalError, StatusError } from '../reply/status-error.ts';

@@ -1,5 +1,5 @@
 /** The cluster IPs and IP families of a Service, apart from allocation. This server's cluster has IPv4 only. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Place } from '../../schema/rules/place.ts';
 import type { JsonValue } from '../../schema/schema-node.ts';
 import type { JsonObject } from '../../store/kube-object.ts';

@@ -2,7 +2,7 @@
  * The fields that the server sets on a Service: cluster IPs and node ports. It also drops fields after a change of
  * type.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { serviceAddresses } from '../../schema/builtin/network/service-rules.ts';
 import type { FieldError } from '../../schema/field-error.ts';
 import { isEmpty } from '../../schema/rules/checks.ts';

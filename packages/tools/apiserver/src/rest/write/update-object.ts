@@ -5,7 +5,7 @@
  * Guarantees: validation and the commit happen in one synchronous step; a write that changes nothing keeps the
  * resourceVersion and emits no event, unless a custom resource is stored in an earlier form.
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { admitObject } from '../../admission/admit-object.ts';
 import { checkSigner } from '../../admission/certificate-signers.ts';
 import { mutateObject } from '../../admission/mutate-object.ts';

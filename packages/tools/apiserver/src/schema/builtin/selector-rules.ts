@@ -1,5 +1,5 @@
 /** Rules of label selectors, and whether one matches a set of labels. */
-import { matchesSelector } from '@k8sop/builders/syntax';
+import { matchesSelector } from '@k8sop/builders/internal/syntax';
 import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../store/read-member.ts';
 import type { FieldError } from '../field-error.ts';

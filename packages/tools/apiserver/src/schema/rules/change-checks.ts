@@ -1,5 +1,5 @@
 /** Validation of updates: checks that also see the old object. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonObject } from '../../store/kube-object.ts';
 import { valueAt } from '../../store/read-member.ts';
 import type { JsonValue } from '../schema-node.ts';

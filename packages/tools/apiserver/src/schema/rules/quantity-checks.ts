@@ -1,6 +1,6 @@
 /** Checks of quantities such as `500m` or `2Gi`. */
 import { isJsonObject } from '../../store/kube-object.ts';
-import { compareQuantities, parseQuantity, type QuantityValue } from '@k8sop/builders/quantity';
+import { compareQuantities, parseQuantity, type QuantityValue } from '@k8sop/builders/internal/quantity';
 import type { JsonValue } from '../schema-node.ts';
 import type { Check } from './checks.ts';
 

@@ -1,5 +1,5 @@
 /** Exact arithmetic on the quantities of an object. */
-import { formatQuantity, parseQuantity, type QuantityValue } from '@k8sop/builders/quantity';
+import { formatQuantity, parseQuantity, type QuantityValue } from '@k8sop/builders/internal/quantity';
 
 /** The sum, in the form of the first one that isn't zero. */
 export function addQuantities(a: QuantityValue, b: QuantityValue): QuantityValue {

@@ -1,5 +1,5 @@
 /** Checks of strings: names, paths, addresses and percentages, in Kubernetes' wording. */
-import { type Cidr, maskCidr, parseCidr, parseIp } from '@k8sop/builders/syntax';
+import { type Cidr, maskCidr, parseCidr, parseIp } from '@k8sop/builders/internal/syntax';
 import {
   regexError,
   configMapKey,

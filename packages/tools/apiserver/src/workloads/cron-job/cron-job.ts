@@ -4,7 +4,7 @@
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/
  */
 import type { V1CronJob, V1CronJobStatus, V1Job } from '@k8sop/builders/k8s/batch/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { timestamp } from '../../store/clock.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';

@@ -1,5 +1,5 @@
 /** The next time of a cron schedule in its time zone. */
-import { type CronFields, parseCron } from '@k8sop/builders/syntax';
+import { type CronFields, parseCron } from '@k8sop/builders/internal/syntax';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;

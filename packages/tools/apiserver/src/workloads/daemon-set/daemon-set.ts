@@ -5,7 +5,7 @@
  */
 import type { V1ControllerRevision, V1DaemonSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Node, V1Pod } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { truncateHistory, syncRevisions } from '../controller-revisions.ts';

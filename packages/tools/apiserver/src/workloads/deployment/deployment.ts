@@ -5,7 +5,7 @@
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/deployment/
  */
 import type { V1Deployment, V1DeploymentStatus, V1ReplicaSet } from '@k8sop/builders/k8s/apps/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { StatusError } from '../../rest/reply/status-error.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';

@@ -1,7 +1,7 @@
 /** The revision annotations of ReplicaSets, which `kubectl rollout history` and `undo` read. */
 import type { V1Deployment, V1ReplicaSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PodTemplateSpec } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { ownerReference } from '../owners.ts';
 import { templateHash } from '../pod-template.ts';
 import { fencepostsOf, desiredReplicas } from './fenceposts.ts';

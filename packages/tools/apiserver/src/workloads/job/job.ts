@@ -7,7 +7,7 @@
  */
 import type { V1Job, V1JobCondition, V1JobStatus } from '@k8sop/builders/k8s/batch/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { StatusError } from '../../rest/reply/status-error.ts';
 import { formatIndexes } from '../../schema/builtin/workload/index-ranges.ts';
 import { timestamp } from '../../store/clock.ts';

@@ -1,7 +1,7 @@
 /** Whether a pod can run on a node. */
-import { compareQuantities } from '@k8sop/builders/quantity';
+import { compareQuantities } from '@k8sop/builders/internal/quantity';
 import type { V1Node, V1NodeSelectorTerm, V1Pod, V1PodSpec, V1Toleration } from '@k8sop/builders/k8s/core/v1';
-import { meetsRequirement } from '@k8sop/builders/syntax';
+import { meetsRequirement } from '@k8sop/builders/internal/syntax';
 import { amountsOf, sum } from '../../schema/builtin/pod/pod-totals.ts';
 import { type NodeLoad, requestsOf } from './node-loads.ts';
 

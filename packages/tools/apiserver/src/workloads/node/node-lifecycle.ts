@@ -1,6 +1,6 @@
 /** Taints nodes according to their conditions, and deletes the pods of deleted nodes. */
 import type { V1Node } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { timestamp } from '../../store/clock.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';

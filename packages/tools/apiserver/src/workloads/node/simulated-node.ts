@@ -1,6 +1,6 @@
 /** Nodes that are ready as soon as they exist. */
 import type { V1Node, V1NodeCondition } from '@k8sop/builders/k8s/core/v1';
-import { kubernetesMinor } from '@k8sop/builders/schema';
+import { kubernetesMinor } from '@k8sop/builders/internal/schema';
 import { timestamp } from '../../store/clock.ts';
 import type { Controller } from '../controller.ts';
 

@@ -1,7 +1,7 @@
 /** EndpointSlices: the addresses behind each service, at most 100 in each slice. */
 import type { V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
 import type { DiscoveryV1EndpointPort, V1Endpoint, V1EndpointSlice } from '@k8sop/builders/k8s/discovery.k8s.io/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import { controllerOf, ownerReference } from '../owners.ts';

@@ -1,6 +1,6 @@
 /** Endpoints: the addresses behind each service, in the legacy API. */
 import type { V1EndpointAddress, V1Endpoints, V1EndpointSubset, V1Pod, V1Service } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Controller } from '../controller.ts';
 import { isReady } from '../pod-state.ts';
 import {

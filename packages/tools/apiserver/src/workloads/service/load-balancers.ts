@@ -1,6 +1,6 @@
 /** Gives services of type LoadBalancer an address. Nothing listens there. */
 import type { V1LoadBalancerIngress, V1Service } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Controller } from '../controller.ts';
 
 export const loadBalancers: Controller<'services'> = {

@@ -5,7 +5,7 @@
  */
 import type { V1ControllerRevision, V1StatefulSet, V1StatefulSetStatus } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { StatusError } from '../../rest/reply/status-error.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';

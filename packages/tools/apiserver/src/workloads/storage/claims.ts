@@ -5,7 +5,7 @@
  */
 import type { V1ObjectReference, V1PersistentVolume, V1PersistentVolumeClaim } from '@k8sop/builders/k8s/core/v1';
 import type { V1StorageClass } from '@k8sop/builders/k8s/storage.k8s.io/v1';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { Cluster } from '../cluster.ts';
 import type { Controller } from '../controller.ts';
 import type { NewEvent } from '../event-recorder.ts';

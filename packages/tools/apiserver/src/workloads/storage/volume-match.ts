@@ -1,5 +1,5 @@
 /** Which volume fits a claim. Pure. */
-import { compareQuantities } from '@k8sop/builders/quantity';
+import { compareQuantities } from '@k8sop/builders/internal/quantity';
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@k8sop/builders/k8s/core/v1';
 import { quantityOf } from '../../schema/rules/quantity-checks.ts';
 import { selects } from '../owners.ts';

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import type { KubeObject } from '@k8sop/builders';
 import * as builtIn from '@k8sop/builders/kinds';
-import { declarationOf } from '@k8sop/operator/plan';
+import { declarationOf } from '@k8sop/operator/internal/plan';
 import { type AnyKind, HttpKubeClient, isStatusError, openClusterAuth } from '@k8sop/runtime';
 import { controllerName } from '@k8sop/runtime/internal';
 import { CommandError } from '../command-error.ts';

@@ -58,6 +58,6 @@ export const operateCommand: Command = {
 /** The process always leads. Only an operator with Raft, which its manifests deploy as a StatefulSet, gets `ctx.replicated`. */
 async function localElection(manifests: readonly KubeObject[]): Promise<Election | LeadershipGate> {
   if (!manifests.some(({ kind }) => kind === 'StatefulSet')) return openGate;
-  const { LocalRaft } = await import('@k8sop/operator/plan');
+  const { LocalRaft } = await import('@k8sop/operator/internal/plan');
   return new LocalRaft().election(openGate);
 }

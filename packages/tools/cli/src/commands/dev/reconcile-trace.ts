@@ -1,6 +1,6 @@
 /** In the operator's process under `k8sop dev`: passes the runtime's reports and the webhooks' verdicts on as JSON. */
 import { subscribe } from 'node:diagnostics_channel';
-import type { AdmissionReport } from '@k8sop/operator/plan';
+import type { AdmissionReport } from '@k8sop/operator/internal/plan';
 import { type ReconcileReport, redactError } from '@k8sop/runtime';
 import { devChannelName, type ReportWithValues } from '@k8sop/runtime/internal';
 

@@ -3,7 +3,7 @@
  * an earlier process of the operator has read.
  */
 import type { KubeObject } from '@k8sop/builders';
-import { maskedFields, maskedValue, SecretMask } from '@k8sop/operator/plan';
+import { maskedFields, maskedValue, SecretMask } from '@k8sop/operator/internal/plan';
 import type { FieldChange } from '@k8sop/runtime/internal';
 import type { WrittenObject } from './change-lines.ts';
 

@@ -1,7 +1,7 @@
 /** The part of a chart's template that makes Helm fail before it changes anything, for example if two pods would reconcile concurrently. */
 import type { KubeObject } from '@k8sop/builders';
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
-import { lockOf } from '@k8sop/operator/plan';
+import { lockOf } from '@k8sop/operator/internal/plan';
 import { isElectionRole, type Role, type Workload } from '../workload.ts';
 
 export function chartGuards(objects: readonly KubeObject[], workload: Workload): string {

@@ -1,5 +1,5 @@
 /** The requests of `k8sop deploy` and `k8sop uninstall`, addressed by manifest. They wait through an outage of the API server. */
-import { shellWord } from '@k8sop/builders/syntax';
+import { shellWord } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/builders';
 import { type Kind, kindOf } from '@k8sop/builders/kinds';
 import { type Clock, type HttpKubeClient, isRuntimeError, isStatusError, RuntimeError, sleep } from '@k8sop/runtime';

@@ -2,7 +2,7 @@
 import type { KubeObject } from '@k8sop/builders';
 import { isCrd } from '@k8sop/builders/internal';
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
-import { installedGrants } from '@k8sop/operator/plan';
+import { installedGrants } from '@k8sop/operator/internal/plan';
 import { type Cluster, titleOf } from './cluster.ts';
 import { type Installation, isOfK8sop, nameOf, type Release } from './installation.ts';
 import type { InstallationName } from './inventory.ts';

@@ -1,7 +1,7 @@
 /** The fields of a StatefulSet that change only if it is created again, and the procedure that keeps its pods running meanwhile. */
 import type { KubeObject } from '@k8sop/builders';
 import type { V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
-import { sameQuantity } from '@k8sop/builders/quantity';
+import { sameQuantity } from '@k8sop/builders/internal/quantity';
 import { type Cluster, titleOf } from './cluster.ts';
 
 /** Why the installed workload cannot be updated to the wanted one, and what to do. */

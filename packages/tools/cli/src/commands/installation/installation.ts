@@ -3,7 +3,7 @@ import type { KubeObject, Manifests } from '@k8sop/builders';
 import { isCrd } from '@k8sop/builders/internal';
 import type { V1ValidatingWebhookConfiguration as Configuration } from '@k8sop/builders/k8s/admissionregistration.k8s.io/v1';
 import * as kinds from '@k8sop/builders/kinds';
-import { grantKinds, installedGrants, lockOf } from '@k8sop/operator/plan';
+import { grantKinds, installedGrants, lockOf } from '@k8sop/operator/internal/plan';
 import { CommandError } from '../command-error.ts';
 import { withChecksum } from '../pod-checksum.ts';
 import { isElectionRole, isWorkload, type Workload } from '../workload.ts';

@@ -1,6 +1,6 @@
 /** Loads the operator's module with the variables of its pods, including those from Secrets and ConfigMaps. */
 import type { KubeObject, Manifests } from '@k8sop/builders';
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { DeployOptions } from '@k8sop/operator';
 import {
   environmentOf,
@@ -10,7 +10,7 @@ import {
   permissionWarnings,
   type PodEnvironment,
   SecretMask,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 import { forbiddenCallWarnings } from '../permission-check.ts';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';

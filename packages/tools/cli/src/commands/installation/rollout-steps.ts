@@ -7,7 +7,7 @@ import type { KubeObject } from '@k8sop/builders';
 import { isCrd } from '@k8sop/builders/internal';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
-import { keepsElection, lockOf } from '@k8sop/operator/plan';
+import { keepsElection, lockOf } from '@k8sop/operator/internal/plan';
 import { isElectionRole, isWorkload } from '../workload.ts';
 import { titleOf } from './cluster.ts';
 import { type Installation, isConfiguration, type Release } from './installation.ts';

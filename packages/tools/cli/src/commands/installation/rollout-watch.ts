@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '@k8sop/builders';
 import type { V1Deployment, V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import { Pod as PodKind, ReplicaSet } from '@k8sop/builders/kinds';
-import { isDnsSubdomain } from '@k8sop/builders/syntax';
+import { isDnsSubdomain } from '@k8sop/builders/internal/syntax';
 import { CommandError } from '../command-error.ts';
 import { printable } from '../terminal.ts';
 import { type Cluster, ignoring, titleOf } from './cluster.ts';

@@ -3,7 +3,7 @@ import type { KubeObject } from '@k8sop/builders';
 import type { V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1PersistentVolumeClaim } from '@k8sop/builders/k8s/core/v1';
 import { PersistentVolumeClaim, Pod } from '@k8sop/builders/kinds';
-import { sameQuantity } from '@k8sop/builders/quantity';
+import { sameQuantity } from '@k8sop/builders/internal/quantity';
 import { type Cluster, ignoring } from './cluster.ts';
 
 type Claim = V1PersistentVolumeClaim & KubeObject;

@@ -16,7 +16,7 @@ import {
   type Snapshot,
   Unknowns,
   type WriteRequest,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 import { type KubeObject } from '@k8sop/runtime';
 import { currentReconcile } from '@k8sop/runtime/internal';
 import type { Command } from '../command.ts';

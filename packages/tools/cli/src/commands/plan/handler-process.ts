@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { on, once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { DryRun, OperatorNeeds, Plan, SecretMask } from '@k8sop/operator/plan';
+import type { DryRun, OperatorNeeds, Plan, SecretMask } from '@k8sop/operator/internal/plan';
 import type { KubeObject } from '@k8sop/runtime';
 import { CommandError } from '../command-error.ts';
 import type { LoadRequest, Progress, Reply, Request, SimulateRequest } from './handler-process-main.ts';

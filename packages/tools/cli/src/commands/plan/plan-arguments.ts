@@ -1,6 +1,6 @@
 /** The command line of `k8sop plan`. */
 import type { DeployOptions } from '@k8sop/operator';
-import { assertHarmlessEntries } from '@k8sop/operator/plan';
+import { assertHarmlessEntries } from '@k8sop/operator/internal/plan';
 import { type Duration, type KubeObject } from '@k8sop/runtime';
 import { parseDuration } from '@k8sop/runtime/internal';
 import { asUsage, readArguments, UsageError } from '../command.ts';

@@ -1,5 +1,5 @@
 /** `k8sop plan`: its output and exit code. */
-import type { Plan } from '@k8sop/operator/plan';
+import type { Plan } from '@k8sop/operator/internal/plan';
 import { type Command, untilInterrupted } from '../command.ts';
 import { type PlanArguments, planUsage, readPlanArguments } from './plan-arguments.ts';
 import { planMarkdown } from './plan-markdown.ts';

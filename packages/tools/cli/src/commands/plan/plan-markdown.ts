@@ -1,5 +1,5 @@
 /** A plan for a pull request. All text from the cluster is inside code spans or blocks, so it cannot become a link, a mention or HTML. */
-import { isDisruptive, type Plan } from '@k8sop/operator/plan';
+import { isDisruptive, type Plan } from '@k8sop/operator/internal/plan';
 import {
   actionWords,
   diffLines,

@@ -10,7 +10,7 @@ import {
   type Plan,
   type PlanAction,
   pluralOf,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 
 export interface PlanRow {
   readonly action: PlanAction;

@@ -2,7 +2,7 @@
  * Makes a plan. This process holds the user's credentials and changes nothing in the cluster. The user's module is loaded in a guarded process,
  * twice if necessary: once to learn the name of the installed workload, and again with that workload's environment.
  */
-import { shellWord } from '@k8sop/builders/syntax';
+import { shellWord } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/builders';
 import type { DeployOptions } from '@k8sop/operator';
 import {
@@ -19,7 +19,7 @@ import {
   SecretMask,
   serverDryRun,
   withoutBaseline,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 import { CommandError } from '../command-error.ts';
 import type { Output } from '../command.ts';
 import { variableList } from '../manifest-options.ts';

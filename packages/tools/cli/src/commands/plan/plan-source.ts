@@ -6,7 +6,7 @@ import {
   type OperatorNeeds,
   readSnapshot,
   type Snapshot,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 import { type ClusterAuth, HttpKubeClient } from '@k8sop/runtime';
 import { type ClusterChoice, openCluster } from '../settings.ts';
 

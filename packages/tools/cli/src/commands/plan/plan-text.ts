@@ -1,6 +1,6 @@
 /** A plan for a terminal: one aligned row for each group of findings. */
 import { styleText } from 'node:util';
-import { isDisruptive, type Plan, type PlanAction } from '@k8sop/operator/plan';
+import { isDisruptive, type Plan, type PlanAction } from '@k8sop/operator/internal/plan';
 import {
   actionWords,
   diffLines,

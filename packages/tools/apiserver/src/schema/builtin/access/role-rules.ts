@@ -1,5 +1,5 @@
 /** rbac.authorization.k8s.io/v1: roles and bindings. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { textAt } from '../../../store/read-member.ts';
 import { pathSegment } from '../../name-rules.ts';
 import type { Change } from '../../rules/change-checks.ts';

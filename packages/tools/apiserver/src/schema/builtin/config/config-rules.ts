@@ -1,5 +1,5 @@
 /** core/v1 ConfigMap, Secret and Event; events/v1 Event; coordination/v1 Lease. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { describeJsonError } from '../../../codec/describe-json-error.ts';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';

@@ -1,5 +1,5 @@
 /** networking/v1 NetworkPolicy, IPAddress and ServiceCIDR. */
-import { containsCidr } from '@k8sop/builders/syntax';
+import { containsCidr } from '@k8sop/builders/internal/syntax';
 import { immutable } from '../../rules/change-checks.ts';
 import {
   type Check,

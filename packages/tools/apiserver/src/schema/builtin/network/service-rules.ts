@@ -1,5 +1,5 @@
 /** core/v1 Service, apart from the allocation of cluster IPs and node ports. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textsAt, textOf } from '../../../store/read-member.ts';
 import { dns1123Label } from '../../name-rules.ts';

@@ -1,5 +1,5 @@
 /** core/v1 Pod and PodTemplate. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { isJsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import { type Change, changes, immutable } from '../../rules/change-checks.ts';

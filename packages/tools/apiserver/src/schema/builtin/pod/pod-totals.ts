@@ -4,7 +4,7 @@
  * @see https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#resource-sharing-within-containers
  * @see https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/#pod-level-resource-specification
  */
-import { compareQuantities, formatQuantity, type QuantityValue } from '@k8sop/builders/quantity';
+import { compareQuantities, formatQuantity, type QuantityValue } from '@k8sop/builders/internal/quantity';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import { quantityOf } from '../../rules/quantity-checks.ts';

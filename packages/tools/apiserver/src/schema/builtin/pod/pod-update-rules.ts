@@ -4,7 +4,7 @@
  * Not here: the node a pod runs on, which `pods/binding` sets; a narrower node affinity of a gated pod is not checked.
  * @see https://kubernetes.io/docs/concepts/workloads/pods/#pod-update-and-replacement
  */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import type { Change } from '../../rules/change-checks.ts';

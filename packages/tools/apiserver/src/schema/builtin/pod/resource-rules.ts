@@ -2,7 +2,7 @@
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textOf } from '../../../store/read-member.ts';
 import { dns1123Label } from '../../name-rules.ts';
-import { compareQuantities, formatQuantity, parseQuantity } from '@k8sop/builders/quantity';
+import { compareQuantities, formatQuantity, parseQuantity } from '@k8sop/builders/internal/quantity';
 import { isMultipleOf } from '../../rules/quantity-sums.ts';
 import type { JsonValue } from '../../schema-node.ts';
 import { absent, type Check, fields, type ObjectCheck } from '../../rules/checks.ts';

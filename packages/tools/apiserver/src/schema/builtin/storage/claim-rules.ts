@@ -1,5 +1,5 @@
 /** core/v1 PersistentVolumeClaim */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt, textOf } from '../../../store/read-member.ts';
 import { type Change, changes, immutable } from '../../rules/change-checks.ts';

@@ -1,5 +1,5 @@
 /** Claims and volumes, and storage.k8s.io/v1: storage classes, CSI objects and attachments. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt, textOf } from '../../../store/read-member.ts';
 import { canonicalJson } from '../../item-key.ts';

@@ -1,5 +1,5 @@
 /** core/v1 PersistentVolume */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
 import { type Change, changes } from '../../rules/change-checks.ts';

@@ -1,5 +1,5 @@
 /** batch/v1 Job and CronJob. */
-import { sameJson, isTimeZone, parseCron } from '@k8sop/builders/syntax';
+import { sameJson, isTimeZone, parseCron } from '@k8sop/builders/internal/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, objectsAt, textAt } from '../../../store/read-member.ts';
 import { dns1123Label, tooLongName } from '../../name-rules.ts';

@@ -1,5 +1,5 @@
 /** apps/v1: Deployment, ReplicaSet, StatefulSet, DaemonSet and ControllerRevision; core/v1 ReplicationController. */
-import { sameJson } from '@k8sop/builders/syntax';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt } from '../../../store/read-member.ts';
 import { type Change, changes, immutable, neverDecreases } from '../../rules/change-checks.ts';

@@ -1,6 +1,6 @@
 /** The command line of `k8sop deploy`. */
 import type { DeployOptions } from '@k8sop/operator';
-import { assertHarmlessEntries, disruptiveActions } from '@k8sop/operator/plan';
+import { assertHarmlessEntries, disruptiveActions } from '@k8sop/operator/internal/plan';
 import { asUsage, readArguments, timeoutOf, UsageError } from '../../command.ts';
 import { manifestFlags } from '../../manifest-options.ts';
 import { clusterFlags, operatorFile, resolveSettings, type Settings } from '../../settings.ts';

@@ -11,7 +11,7 @@ import {
   type Plan,
   planOf,
   replicatedReason,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 import { isStatusError } from '@k8sop/runtime';
 import { CommandError } from '../../command-error.ts';
 import { messageOf, type Output } from '../../command.ts';

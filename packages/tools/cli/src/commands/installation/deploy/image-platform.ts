@@ -1,7 +1,7 @@
 /** The platforms that an image needs: those of the nodes on which its pods can be scheduled. */
 import type { V1Node, V1NodeSelectorTerm, V1PodSpec, V1Taint } from '@k8sop/builders/k8s/core/v1';
 import { Node } from '@k8sop/builders/kinds';
-import { matchesSelector } from '@k8sop/builders/syntax';
+import { matchesSelector } from '@k8sop/builders/internal/syntax';
 import { CommandError } from '../../command-error.ts';
 import { type Cluster, ignoring } from '../cluster.ts';
 

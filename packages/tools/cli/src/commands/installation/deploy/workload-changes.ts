@@ -1,8 +1,8 @@
 /** What a release changes in the operator's own workload, and which of its settings the workload would lose. */
 import { isCrd } from '@k8sop/builders/internal';
 import type { V1Container } from '@k8sop/builders/k8s/core/v1';
-import { compareQuantities, parseQuantity } from '@k8sop/builders/quantity';
-import { describeFields, type FieldChange, fieldChanges } from '@k8sop/operator/plan';
+import { compareQuantities, parseQuantity } from '@k8sop/builders/internal/quantity';
+import { describeFields, type FieldChange, fieldChanges } from '@k8sop/operator/internal/plan';
 import { printable } from '../../terminal.ts';
 import { isWorkload, type Workload } from '../../workload.ts';
 import { titleOf } from '../cluster.ts';

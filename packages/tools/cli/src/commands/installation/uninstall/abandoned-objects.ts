@@ -12,7 +12,7 @@ import {
   installedGrants,
   namespaceSelectorsAnnotation,
   pluralOf,
-} from '@k8sop/operator/plan';
+} from '@k8sop/operator/internal/plan';
 import { isStatusError } from '@k8sop/runtime';
 import { defaultFinalizer, parseLabelSelector } from '@k8sop/runtime/internal';
 import { CommandError } from '../../command-error.ts';

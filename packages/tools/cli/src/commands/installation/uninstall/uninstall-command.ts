@@ -1,5 +1,5 @@
 /** The command line of `k8sop uninstall`. */
-import { isDns1035Label, isDnsLabel } from '@k8sop/builders/syntax';
+import { isDns1035Label, isDnsLabel } from '@k8sop/builders/internal/syntax';
 import { CommandError } from '../../command-error.ts';
 import { type Command, readArguments, timeoutOf, untilInterrupted, UsageError } from '../../command.ts';
 import type { Cluster } from '../cluster.ts';

@@ -1,7 +1,7 @@
 /** Removes an installation by its inventory: first whatever calls its pods, then the pods, then their permissions. */
 import type { KubeObject } from '@k8sop/builders';
 import { Deployment } from '@k8sop/builders/kinds';
-import { pluralOf } from '@k8sop/operator/plan';
+import { pluralOf } from '@k8sop/operator/internal/plan';
 import { CommandError } from '../../command-error.ts';
 import { type Cluster, ignoring, titleOf } from '../cluster.ts';
 import { DeployLock } from '../deploy-lock.ts';
