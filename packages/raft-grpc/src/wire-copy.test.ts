@@ -5,7 +5,7 @@ import { wireCopy } from './wire-copy.ts';
 const ends = { from: 1, to: 2, term: 7 };
 const messages: readonly Exclude<Message, SnapshotOffer>[] = [
   { ...ends, type: 'heartbeat', commit: 3, round: 9, promiseMs: 150, successor: 3 },
-  { ...ends, type: 'timeoutNow', stopped: true },
+  { ...ends, type: 'timeoutNow' },
   {
     ...ends,
     type: 'append',

@@ -296,7 +296,7 @@ describe('the outbox', () => {
     await using b = await TestNode.start(2, book);
     await linked(a, b);
     const big = Array.from({ length: 64 }, (_, i) => append(1, 2, [entry(i + 1, 1024 * 1024)]));
-    a.transport.send([...big, { type: 'voteResponse', from: 1, to: 2, term: 2, granted: true, remainingMs: 0 }]);
+    a.transport.send([...big, { type: 'voteResponse', from: 1, to: 2, term: 2, granted: true }]);
     await a.until(() => a.unreachable.some(({ reason }) => reason.includes('overflow')));
     await b.until(() => b.received.some(({ message }) => message.type === 'voteResponse'));
     expect(b.received.filter(({ message }) => message.type === 'append').length).toBeLessThan(64);

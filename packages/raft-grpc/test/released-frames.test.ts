@@ -54,12 +54,18 @@ function plain(value: unknown): unknown {
   );
 }
 
+/** The recording has two fields whose numbers are now reserved. No node reads them. */
+function withoutReserved(content: unknown): object {
+  const { remainingMs, stopped: _, ...rest } = content as Record<string, unknown>;
+  return rest['type'] === 'preVoteResponse' ? { ...rest, remainingMs } : rest;
+}
+
 describe('a frame of the first release', () => {
   it.each(recorded.map((frame, i) => ({ ...frame, title: `${i}: ${frame.frame} ${JSON.stringify(frame.content)}` })))(
     'keeps its meaning, $title',
     ({ frame, hex, content }) => {
       const read = readers[frame] as (bytes: Uint8Array) => unknown;
-      expect(plain(read(new Uint8Array(Buffer.from(hex, 'hex'))))).toMatchObject(content as object);
+      expect(plain(read(new Uint8Array(Buffer.from(hex, 'hex'))))).toMatchObject(withoutReserved(content));
     },
   );
 });

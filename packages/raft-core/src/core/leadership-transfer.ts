@@ -41,7 +41,7 @@ export function continueTransfer(state: LeaderState): void {
   if (!knowsMembership(state, transfer.target)) return;
   transfer.timeoutNowSent = true;
   trace(state, { type: 'transfer', target: transfer.target, step: 'timeoutNow' });
-  send(state, { type: 'timeoutNow', from: state.id, to: transfer.target, term: state.term, stopped: true });
+  send(state, { type: 'timeoutNow', from: state.id, to: transfer.target, term: state.term });
 }
 
 /**

@@ -1,4 +1,7 @@
-/** Creates the parts of a node, and gives each what it uses of the others. */
+/**
+ * Creates the parts of a node, and gives each what it uses of the others. The parts use each other in cycles, so several closures name
+ * `loop`, `cluster` or `snapshots` before those exist. No constructor may call a closure that it gets here.
+ */
 import type { ConfigurationChange } from '../configuration.ts';
 import type { RaftCore } from '../core/raft-core.ts';
 import type { StoredState, WaitOptions } from '../ports/log-store.ts';

@@ -13,7 +13,7 @@ const entry = (index: number, term = 2): Entry => ({ index, term, type: 'command
 const batch = { truncateFrom: 0, entries: [entry(1), entry(2), entry(3)], commit: 0 };
 const hardState = { term: 2, vote: 1, promiseMs: 0 };
 const part: Partial<Effects> = { hardState, appendFrom: 1, appendTo: 3, persistToken: token };
-const grant: Message = { type: 'voteResponse', from: 1, to: 2, term: 2, granted: true, remainingMs: 0 };
+const grant: Message = { type: 'voteResponse', from: 1, to: 2, term: 2, granted: true };
 const accepted: Message = { type: 'appendAccepted', from: 1, to: 2, term: 2, matchIndex: 3, round: 1 };
 const heartbeat: Message = {
   type: 'heartbeat',

@@ -28,7 +28,7 @@ async function elect(node: WatchedNode, term: number): Promise<void> {
   await world.run(60);
   node.receive(preVoteResponse({ term }));
   await world.turn();
-  node.receive({ type: 'voteResponse', from: 2, to: 1, term, granted: true, remainingMs: 0 });
+  node.receive({ type: 'voteResponse', from: 2, to: 1, term, granted: true });
   await world.turn();
   expect(node.driver.status()).toMatchObject({ role: 'leader', term });
 }

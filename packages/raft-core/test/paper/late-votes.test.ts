@@ -4,7 +4,7 @@ import type { Message, VoteResponse } from '../../src/message.ts';
 import { ScriptedCluster } from '../../src/testing/index.ts';
 import { heartbeat, inFlightOfType, preVoteRequest, receive, settled, voteRequest } from './peer-messages.ts';
 
-const lateVote: VoteResponse = { type: 'voteResponse', from: 2, to: 1, term: 2, granted: true, remainingMs: 0 };
+const lateVote: VoteResponse = { type: 'voteResponse', from: 2, to: 1, term: 2, granted: true };
 
 const isVoteOrForNodeOne = ({ type, to }: Message): boolean => type === 'voteResponse' || to === 1;
 

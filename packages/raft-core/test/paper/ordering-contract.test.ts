@@ -189,7 +189,7 @@ describe('ordering contract', () => {
     script.advance(300);
     script.campaign(2);
     receive(script, preVoteResponse({ from: 3, to: 2 }));
-    receive(script, { type: 'voteResponse', from: 3, to: 2, term: 2, granted: true, remainingMs: 0 });
+    receive(script, { type: 'voteResponse', from: 3, to: 2, term: 2, granted: true });
     expect(script.status(2).role).toBe('candidate');
     script.process(2);
     script.persist(2);
@@ -198,8 +198,7 @@ describe('ordering contract', () => {
 
   it('O6: a candidate leads once its own vote is durable, even when all others have voted for it', () => {
     const script = candidate();
-    for (const from of [1, 3])
-      receive(script, { type: 'voteResponse', from, to: 2, term: 2, granted: true, remainingMs: 0 });
+    for (const from of [1, 3]) receive(script, { type: 'voteResponse', from, to: 2, term: 2, granted: true });
     expect(script.status(2).role).toBe('candidate');
     script.persist(2);
     expect(script.status(2).role).toBe('leader');

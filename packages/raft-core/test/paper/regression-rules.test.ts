@@ -144,7 +144,7 @@ describe('rules that regress easily', () => {
     });
     expect(script.status(2)).toMatchObject({ role: 'candidate', term: 3, durableTerm: 1 });
     script.persist(2);
-    receive(script, { type: 'voteResponse', from: 3, to: 2, term: 3, granted: true, remainingMs: 0 });
+    receive(script, { type: 'voteResponse', from: 3, to: 2, term: 3, granted: true });
     expect(script.status(2)).toMatchObject({ role: 'candidate', durableTerm: 2 });
     script.process(2);
     script.persist(2);

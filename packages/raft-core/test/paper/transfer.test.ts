@@ -206,7 +206,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     const order = (from: number, to: number): void =>
       script.step(to, {
         type: 'message',
-        message: { type: 'timeoutNow', from, to, term: 2, stopped: true },
+        message: { type: 'timeoutNow', from, to, term: 2 },
         senderUuid: scriptedUuid(from),
       });
     expect(() => order(3, 2)).toThrow(expect.objectContaining({ code: 'RAFT_INVALID_INPUT' }));

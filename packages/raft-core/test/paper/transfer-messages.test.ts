@@ -1,4 +1,4 @@
-/** A transfer, and the two fields that nodes of 0.15.0 require of its messages. */
+/** The votes and the `TimeoutNow` of a leadership transfer. */
 import { describe, expect, it } from 'vitest';
 import { ScriptedCluster } from '../../src/testing/index.ts';
 import { receive, inFlightOfType, settled, voteRequest } from './peer-messages.ts';
@@ -20,22 +20,14 @@ describe('after a vote for a transfer target', () => {
   });
 });
 
-describe('with a node of 0.15.0', () => {
-  it('a vote has remainingMs, which that node validates', () => {
-    const script = cluster();
-    receive(script, voteRequest({ from: 2, to: 3, term: 3, transfer: true }));
-    script.process(3);
-    script.persist(3);
-    expect(inFlightOfType(script, 'voteResponse')).toMatchObject([{ granted: true, remainingMs: 0 }]);
-  });
-
-  it('a leader sends TimeoutNow only after its work has stopped, with stopped: true', () => {
+describe('a leader', () => {
+  it('sends TimeoutNow only after its work has stopped', () => {
     const script = cluster();
     script.transfer(1, 2);
     script.process(1);
     expect(inFlightOfType(script, 'timeoutNow')).toEqual([]);
     script.step(1, { type: 'reconcilerStopped', term: 2 });
     script.process(1);
-    expect(inFlightOfType(script, 'timeoutNow')).toMatchObject([{ to: 2, stopped: true }]);
+    expect(inFlightOfType(script, 'timeoutNow')).toMatchObject([{ to: 2 }]);
   });
 });
