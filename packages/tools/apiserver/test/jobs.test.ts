@@ -208,6 +208,7 @@ describe('a Job', () => {
   it('leaves no pod with the tracking finalizer when it is deleted', async () => {
     api.simulate({ image: 'work:1' }, { runsFor: '1h' });
     await create(jobs, 'work', { template });
+    expect((await read(pods)).items).toHaveLength(1);
     await remove(`${jobs}/work?propagationPolicy=Background`);
     expect((await read(pods)).items).toEqual([]);
   });

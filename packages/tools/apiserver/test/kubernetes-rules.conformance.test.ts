@@ -57,11 +57,17 @@ interface Score {
   readonly total: number;
 }
 
+/** The embedded server does not copy the wording of Go's JSON parser. */
+const goJsonError = "invalid character 'a' looking for beginning of value";
+
 /** A temporary copy of the rules, as an upstream kube-apiserver responds to them. */
 async function upstreamRules(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'k8sop-rules-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const lines = (await readFile(join(dir, 'rules.jsonl'), 'utf8')).trimEnd().split('\n');
+  const lines = (await readFile(join(dir, 'rules.jsonl'), 'utf8'))
+    .replace(goJsonError, 'invalid JSON')
+    .trimEnd()
+    .split('\n');
   const file = join(folder, 'rules.jsonl');
   await writeFile(file, lines.map((line) => `${JSON.stringify(parseRecording(line))}\n`).join(''));
   return file;

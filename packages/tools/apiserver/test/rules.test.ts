@@ -149,7 +149,7 @@ const errorCases: Refusal[] = [
     code: 400,
     reason: 'BadRequest',
     message:
-      'the object provided is unrecognized (must be of type ConfigMap): couldn\'t get version/kind; json parse error: unexpected end of JSON input ({"apiVersion": "v1", )',
+      'the object provided is unrecognized (must be of type ConfigMap): couldn\'t get version/kind; json parse error: Expected double-quoted property name in JSON at position 21 (line 1 column 22) ({"apiVersion": "v1", )',
   },
   {
     what: 'a field of the wrong type',

@@ -214,7 +214,7 @@ describe('mutating webhooks', () => {
 
   it.each([
     { path: '/misfit', says: 'remove operation does not apply: doc is missing path: "/data/none/deep": missing value' },
-    { path: '/no-json-patch', says: "invalid character 'g' looking for beginning of value" },
+    { path: '/no-json-patch', says: `Unexpected token 'g', "garbage" is not valid JSON` },
   ])('whose patch is invalid fail the request: $path', async ({ path, says }) => {
     await configure('Mutating', { path });
     expect(await messageOf()).toBe(`Internal error occurred: ${says}`);
@@ -301,7 +301,7 @@ describe('a failed webhook call', () => {
     { path: '/error', says: 'an error on the server ("boom") has prevented the request from succeeding' },
     {
       path: '/garbage',
-      says: "couldn't get version/kind; json parse error: invalid character '<' looking for beginning of value",
+      says: "couldn't get version/kind; json parse error: Unexpected token '<'",
     },
     { path: '/nothing', says: '0-length response with status code: 200 and content type: ' },
     { path: '/hang-up', says: `Post "${hooks.url}/hang-up?timeout=10s": EOF` },

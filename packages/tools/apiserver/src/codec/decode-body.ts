@@ -4,7 +4,6 @@ import { kubectlYaml } from '@k8sop/builders/internal/kubectl-yaml';
 import { parseAllDocuments } from 'yaml';
 import type { JsonValue } from '../schema/schema-node.ts';
 import { decodeProtobuf } from './decode-protobuf.ts';
-import { describeJsonError } from './describe-json-error.ts';
 import { maxNesting } from './nesting.ts';
 import { yamlText } from './yaml-text.ts';
 
@@ -34,8 +33,8 @@ export function decodeJson(body: Buffer): DecodeResult {
   const text = body.toString('utf8');
   try {
     return decoded(JSON.parse(text) as JsonValue, text);
-  } catch {
-    return { ok: false, problem: 'syntax', message: describeJsonError(text) };
+  } catch (error) {
+    return { ok: false, problem: 'syntax', message: (error as SyntaxError).message };
   }
 }
 

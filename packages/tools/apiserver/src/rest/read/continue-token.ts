@@ -1,5 +1,4 @@
 /** Continue tokens of paged lists: base64url of `{"v":"meta.k8s.io/v1","rv":N,"start":"key\u0000"}`. */
-import { describeJsonError } from '../../codec/describe-json-error.ts';
 import { badRequest } from '../reply/status-error.ts';
 
 export interface ContinueToken {
@@ -21,8 +20,8 @@ export function decodeContinue(token: string): ContinueToken {
   let parsed: { v?: unknown; rv?: unknown; start?: unknown };
   try {
     parsed = JSON.parse(text) as typeof parsed;
-  } catch {
-    throw invalidToken(describeJsonError(text));
+  } catch (error) {
+    throw invalidToken((error as SyntaxError).message);
   }
   if (parsed?.v !== 'meta.k8s.io/v1')
     throw invalidToken(`server does not recognize this encoded version "${JSON.stringify(parsed?.v)}"`);

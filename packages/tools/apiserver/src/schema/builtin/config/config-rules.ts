@@ -1,6 +1,5 @@
 /** core/v1 ConfigMap, Secret and Event; events/v1 Event; coordination/v1 Lease. */
 import { sameJson } from '@k8sop/builders/internal/syntax';
-import { describeJsonError } from '../../../codec/describe-json-error.ts';
 import { isJsonObject, type JsonObject } from '../../../store/kube-object.ts';
 import { objectAt, textAt } from '../../../store/read-member.ts';
 import { type Change, changes, immutable } from '../../rules/change-checks.ts';
@@ -92,7 +91,7 @@ const dockerConfig: Check = (value, at) => {
       problem = 'json: cannot unmarshal value into Go value of type map[string]interface {}';
     }
   } catch {
-    problem = describeJsonError(text);
+    problem = 'invalid JSON'; // the parser's message would quote the Secret
   }
   if (problem !== undefined) at.invalid('<secret contents redacted>', problem);
 };
