@@ -2,7 +2,6 @@
  * Snapshots on disk. The format is a Kubernetes `List` in JSON with one item per line and a header `k8sop`, so the reader also accepts
  * the output of `kubectl get -o yaml` and `-o json`.
  */
-import { once } from 'node:events';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,6 +16,7 @@ const formatVersion = 1;
 const howToSave = 'write it with k8sop plan --save, or with kubectl get -o yaml --show-managed-fields';
 /** A string of Node holds at most 512 MiB. */
 const maxJsonMebibytes = 500;
+const howToSplit = 'save fewer kinds or namespaces in each file, and pass their folder';
 const howToSaveMore =
   'only a whole list in JSON may be larger, so write it with k8sop plan --save, or with kubectl get -o json --show-managed-fields';
 
@@ -122,7 +122,7 @@ async function readOne(file: string): Promise<Snapshot> {
 
 async function parse(file: string): Promise<SnapshotFile> {
   try {
-    const text = await readSnapshotText(file);
+    const text = await readText(createReadStream(file), howToSplit, maxJsonMebibytes);
     return jsonListOf(file, text) ?? { items: await yamlObjectsOf(file, text) };
   } catch (error) {
     if (error instanceof RuntimeError) throw error;
@@ -132,17 +132,6 @@ async function parse(file: string): Promise<SnapshotFile> {
     if (code !== undefined) throw invalid(`cannot read ${file} (${code})`);
     throw invalid(`${file} is truncated or is not a list of Kubernetes objects; ${howToSave}`);
   }
-}
-
-/** Opens the file once, because it may be a pipe. Its beginning decides the limit, so that a large YAML file is rejected quickly. */
-async function readSnapshotText(file: string): Promise<string> {
-  const input = createReadStream(file);
-  await once(input, 'readable');
-  const beginning = input.read() as Buffer | null;
-  if (beginning === null) return '';
-  input.unshift(beginning);
-  if (!beginning.toString().trimStart().startsWith('{')) return readText(input, howToSaveMore);
-  return readText(input, 'save fewer kinds or namespaces in each file, and pass their folder', maxJsonMebibytes);
 }
 
 /** Lists in JSON bypass the YAML parser, which is about 50 times slower. Undefined for any other content. */
