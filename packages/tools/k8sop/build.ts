@@ -11,7 +11,6 @@ import { packageFolders } from '../../../scripts/packages.ts';
 import { writeBundledLibraries } from '../../../scripts/release/bundled-libraries.ts';
 import { bundledSources } from '../../../scripts/release/bundled-packages.ts';
 import { writeDeclarations } from '../../../scripts/release/declarations.ts';
-import { lessOfUndici } from '../../../scripts/release/less-of-undici.ts';
 import { addNodeCheck } from '../../../scripts/release/node-check.ts';
 import { editSourceMap, withoutLibrarySources } from '../../../scripts/release/source-maps.ts';
 import { withManualOfAllInOne } from '../cli/src/commands/all-in-one.ts';
@@ -128,7 +127,7 @@ const { metafile } = await build({
   lineLimit: 160,
   sourcemap: true, // Node reads the maps only with --enable-source-maps
   define: { __dirname: 'import.meta.dirname' },
-  plugins: [runtimeParts, lessOfUndici, modules, manualPaths],
+  plugins: [runtimeParts, modules, manualPaths],
   metafile: true,
   logLevel: 'warning',
   logOverride: { 'unsupported-dynamic-import': 'silent' }, // users' modules, named on a command line
