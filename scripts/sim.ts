@@ -1,4 +1,4 @@
-/** `npm run sim -- [NAME] ARGUMENTS…` runs `e2e/models/NAME/main.ts` with the arguments. Without a name, Raft is simulated. */
+/** `npm run lab -- sim [NAME] ARGUMENTS…` runs `e2e/models/NAME/main.ts` with the arguments. Without a name, Raft is simulated. */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

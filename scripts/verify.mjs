@@ -1,11 +1,31 @@
-/** `verify.mjs fast|integration|e2e [FILTER…]`: one tier of tests. Its static checks run beside it, at a lower priority. */
+/**
+ * `verify.mjs fast|integration|e2e [FILTER…]`: one tier of tests. Its static checks run beside it, at a lower priority.
+ * `verify.mjs types`: only the type checks of all tiers.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { usePrograms } from '../e2e/harness/kubernetes-programs.ts';
 import { postgresPrograms } from '../e2e/harness/postgres-programs.ts';
 
+const packageTypes = ['scripts/tsconfig.packages.json', 'packages/raft-core/portable', 'apps/webapp-operator'].map(
+  (project) => `tsc -p ${project}`,
+);
+const programTypes = 'tsc -p scripts/tsconfig.programs.json';
+const generatedCode = [
+  'buf generate -o node_modules/.cache/gen',
+  'diff -r node_modules/.cache/gen/packages/raft-grpc/src/gen packages/raft-grpc/src/gen',
+];
+const staticChecks = {
+  fast: ['biome format .', 'buf lint', 'oxlint'],
+  integration: [...packageTypes, 'oxlint --type-aware', ...generatedCode],
+  e2e: ['node scripts/turbo.mjs pkgcheck --only', programTypes, 'knip', 'node scripts/docs/api-report.ts'],
+  types: [...packageTypes, programTypes],
+};
+
 const [tier, ...filters] = process.argv.slice(2);
+const script = staticChecks[tier].join(' && ');
+if (tier === 'types') process.exit(spawnSync('sh', ['-c', script], { stdio: 'inherit' }).status ?? 1);
 if (tier === 'e2e') {
   usePrograms();
   postgresPrograms(); // a download must not count against a test's timeout
@@ -13,7 +33,7 @@ if (tier === 'e2e') {
 const report = `results/${tier}.json`;
 rmSync(report, { force: true });
 
-const checks = spawn('nice', ['-n', '10', 'pnpm', 'run', `check:${tier}`], { stdio: ['ignore', 'pipe', 'pipe'] });
+const checks = spawn('nice', ['-n', '10', 'sh', '-c', script], { stdio: ['ignore', 'pipe', 'pipe'] });
 const output = [];
 for (const stream of [checks.stdout, checks.stderr]) stream.on('data', (chunk) => output.push(chunk));
 const checked = once(checks, 'close');

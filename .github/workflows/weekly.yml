@@ -17,28 +17,27 @@ jobs:
       fail-fast: false
       matrix:
         script:
-          - sim -- raft --runs 2000
-          - sim -- raft --runs 2000 --driver
-          - sim -- raft --majority --runs 5000 --seed $K8SOP_TEST_SEED
-          - sim -- raft --majority --runs 1000 --driver --seed $K8SOP_TEST_SEED
-          - sim -- disks --runs 2000 --seed $K8SOP_TEST_SEED
-          - sim -- runtime --runs 5000
-          - sim -- runtime --kinds --runs 2000
-          - sim -- writes --runs 500
-          - sim -- writes --mutators --runs 500
-          - sim -- admission --runs 2000
-          - sim -- versions --runs 2000
-          - sim -- deploy --runs 1000
-          - sim -- plan --runs 100
-          - sim -- recovery
-          - sim -- papers
-          - mutants
+          - lab -- sim raft --runs 2000
+          - lab -- sim raft --runs 2000 --driver
+          - lab -- sim raft --majority --runs 5000 --seed $K8SOP_TEST_SEED
+          - lab -- sim raft --majority --runs 1000 --driver --seed $K8SOP_TEST_SEED
+          - lab -- sim disks --runs 2000 --seed $K8SOP_TEST_SEED
+          - lab -- sim runtime --runs 5000
+          - lab -- sim runtime --kinds --runs 2000
+          - lab -- sim writes --runs 500
+          - lab -- sim writes --mutators --runs 500
+          - lab -- sim admission --runs 2000
+          - lab -- sim versions --runs 2000
+          - lab -- sim deploy --runs 1000
+          - lab -- sim plan --runs 100
+          - lab -- sim recovery
+          - lab -- sim papers
+          - lab -- mutants
           - test
           - test:integration
-          - test:repeats
-          - test:sizes
-          - test:starts
-          - test:versions
+          - test:release -- sizes
+          - test:release -- starts
+          - test:release -- versions
     steps:
       - uses: actions/checkout@v7
         with:
@@ -61,7 +60,7 @@ jobs:
       - uses: ./.github/actions/set-up
       # The network faults need root. A late write that its writer has logged is a known limit, so the report decides, and not the exit code.
       - run: >
-          sudo env "PATH=$PATH" npm run --silent chaos -- --rounds 100 --json | tail -n 1 |
+          sudo env "PATH=$PATH" npm run --silent lab -- chaos --rounds 100 --json | tail -n 1 |
           jq --exit-status --null-input 'input | debug | .failure == null and .overlaps == .flagged and .lostWrites == 0 and .clusters == 1'
 
   audit:

@@ -1,8 +1,8 @@
 /**
  * Faults in random order.
  *
- *     npm run chaos -- --rounds 200 --json
- *     npm run chaos -- --harm "freeze leader,wipe follower" --rounds 20
+ *     npm run lab -- chaos --rounds 200 --json
+ *     npm run lab -- chaos --harm "freeze leader,wipe follower" --rounds 20
  *
  * Exits with 0 when there was no second writer, no acknowledged replicated write was lost, there is one cluster, and
  * each round recovered; else with 1.
@@ -39,7 +39,9 @@ function readOptions(): { rounds: number; harm: readonly string[] | undefined; j
     if (strange !== undefined) throw new Error(`--harm "${strange}" is not one of ${known.join(', ')}`);
     return { rounds, harm, json: values.json };
   } catch (error) {
-    console.error(`chaos: ${(error as Error).message}; usage: npm run chaos -- [--rounds N] [--harm NAMES] [--json]`);
+    console.error(
+      `chaos: ${(error as Error).message}; usage: npm run lab -- chaos [--rounds N] [--harm NAMES] [--json]`,
+    );
     process.exit(2);
   }
 }

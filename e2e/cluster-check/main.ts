@@ -1,8 +1,8 @@
 /**
  * Checks the framework's guarantees on any cluster.
  *
- *     npm run cluster-check -- --kubeconfig FILE            one line per check; exits with 1 if one fails
- *     npm run cluster-check -- --kubeconfig FILE --json     the same, and stdout ends in one JSON line
+ *     npm run lab -- cluster-check --kubeconfig FILE            one line per check; exits with 1 if one fails
+ *     npm run lab -- cluster-check --kubeconfig FILE --json     the same, and stdout ends in one JSON line
  */
 import { parseArgs } from 'node:util';
 import { isRuntimeError, isStatusError } from '@k8sop/runtime';
@@ -20,7 +20,7 @@ interface Result {
   readonly error?: string;
 }
 
-const usage = 'usage: npm run cluster-check -- --kubeconfig FILE [--json]';
+const usage = 'usage: npm run lab -- cluster-check --kubeconfig FILE [--json]';
 const options = readOptions();
 const over = endOfExperiment(() => process.exit(1));
 const storyteller = new Storyteller((line) => (options.json ? console.error : console.log)(line), checkLimitMs, over);

@@ -1,7 +1,7 @@
 /**
  * Scores the embedded API server against recorded responses of a real kube-apiserver.
  *
- *     npm run conformance -- DIR [--group g] [--verbose] [--json]
+ *     npm run lab -- conformance DIR [--group g] [--verbose] [--json]
  *
  * Without arguments, it runs the `*.conformance.test.ts` files, which read `../shared/conformance`.
  *
@@ -37,7 +37,9 @@ function readArguments(): { dir: string; group: string | undefined; verbose: boo
     if (dir === undefined || positionals.length > 1) throw new Error('name exactly one directory of transcripts');
     return { dir: resolve(dir), group: values.group, verbose: values.verbose === true, json: values.json === true };
   } catch (error) {
-    return fail(`${(error as Error).message}; usage: npm run conformance -- DIR [--group NAME] [--verbose] [--json]`);
+    return fail(
+      `${(error as Error).message}; usage: npm run lab -- conformance DIR [--group NAME] [--verbose] [--json]`,
+    );
   }
 }
 
@@ -86,7 +88,7 @@ function runTests(): number {
   const isElsewhere = 'K8SOP_RULES' in process.env || 'K8SOP_STATES' in process.env;
   if (!isElsewhere && !existsSync(recordings)) {
     fail(
-      `these tests need recordings of real servers, which are not part of the repository (looked in ${recordings}); run npm run fidelity, which compares with a running control plane instead`,
+      `these tests need recordings of real servers, which are not part of the repository (looked in ${recordings}); run npm run lab -- fidelity, which compares with a running control plane instead`,
     );
   }
   const reporters = ['--reporter=default', '--reporter=json', '--outputFile.json=results/conformance.json'];

@@ -1,5 +1,5 @@
 /**
- * `npm run fidelity`: sends the same requests to the embedded API server and to a real control plane that it starts on loopback,
+ * `npm run lab -- fidelity`: sends the same requests to the embedded API server and to a real control plane that it starts on loopback,
  * and prints every field in which the responses differ. Exit codes: 0 no difference, 1 differences, 2 no control plane.
  */
 import { ControlPlane } from '../harness/control-plane.ts';

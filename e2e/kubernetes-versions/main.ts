@@ -1,4 +1,4 @@
-/** `npm run test:versions`: runs the short set and a batch of each model on a real control plane of each version. */
+/** `npm run test:release -- versions`: runs the short set and a batch of each model on a real control plane of each version. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, open, readFile } from 'node:fs/promises';
@@ -9,7 +9,7 @@ import { serverPrograms, usePrograms } from '../harness/kubernetes-programs.ts';
 import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
 import { batchesOn, versions } from './suites.ts';
 
-const usage = `Usage: npm run test:versions -- [VERSION…] [--only SUITE]…
+const usage = `Usage: npm run test:release -- versions [VERSION…] [--only SUITE]…
 
 Runs every suite on every version, or those that you name. The logs are in results/versions.
 
@@ -33,7 +33,7 @@ try {
   if (values.help) console.log(usage);
   else await runAll(select(select(versions.flatMap(suitesOn), 'version', positionals), 'name', values.only ?? []));
 } catch (error) {
-  console.error(`test:versions: ${signal.aborted ? 'interrupted' : (error as Error).message}`);
+  console.error(`versions: ${signal.aborted ? 'interrupted' : (error as Error).message}`);
   process.exitCode = 2;
 }
 

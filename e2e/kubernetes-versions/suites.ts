@@ -1,4 +1,4 @@
-/** What `npm run test:versions` runs, and on which versions of Kubernetes. */
+/** What `npm run test:release -- versions` runs, and on which versions of Kubernetes. */
 import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
 
 /** conda-forge has no 1.26, the oldest supported version, so 1.25 stands in for it. */
@@ -32,7 +32,7 @@ const shortSet: Readonly<Record<string, Range>> = {
   'e2e/kubernetes-versions/too-old.test.ts': { before: '1.30' },
 };
 
-/** The arguments of `npm run sim`. */
+/** The arguments of `npm run lab -- sim`. */
 const batches: Readonly<Record<string, Range>> = {
   'runtime --real --jobs 3 --runs 20': {},
   'runtime --kinds --real --jobs 5 --runs 10': {},

@@ -1,4 +1,4 @@
-/** Only `npm run test:versions` runs this file, on the versions before 1.30. */
+/** Only `npm run test:release -- versions` runs this file, on the versions before 1.30. */
 import { expect, it, vi } from 'vitest';
 import { ApiClient } from '../../packages/tools/apiserver/test/harness/api-client.ts';
 import { selectedKubernetes } from '../harness/kubernetes-version.ts';

@@ -1,5 +1,5 @@
 /**
- * The command line of every seeded model: `npm run sim -- NAME [--runs N] [--seed S] [--jobs J] [--shrink N] [--json]`. It runs the
+ * The command line of every seeded model: `npm run lab -- sim NAME [--runs N] [--seed S] [--jobs J] [--shrink N] [--json]`. It runs the
  * histories of consecutive seeds, shrinks the first that violates each invariant, and prints the command that repeats it. Exits with 1 on
  * a violation, with 2 on a wrong flag, and with 130 when interrupted. With `--json`, the last line of stdout is one JSON object.
  */
@@ -91,7 +91,7 @@ async function report<History>(
   for (const failure of failures.slice(0, listedFailures)) console.log(headline(failure));
   for (const [, [first]] of byInvariant.slice(0, settings.shrink)) {
     const smallest = await shrunk(model, first as Failure<History>, signal);
-    const repeat = `repeat: npm run sim -- ${name} --runs 1 --seed ${smallest.seed}${ownFlags(settings, defaults)}`;
+    const repeat = `repeat: npm run lab -- sim ${name} --runs 1 --seed ${smallest.seed}${ownFlags(settings, defaults)}`;
     console.log(
       [`\n${headline(smallest)}`, ...((await model.describe?.(smallest.history)) ?? []), repeat].join('\n  '),
     );
@@ -120,7 +120,7 @@ function readFlags(name: string, defaults: Flags): Flags {
     const usage = Object.entries(defaults).map(([flag, value]) =>
       typeof value === 'boolean' ? `[--${flag}]` : `[--${flag} ${value === '' ? 'TEXT' : value}]`,
     );
-    console.error(`${(error as Error).message}\nusage: npm run sim -- ${name} ${usage.join(' ')}`);
+    console.error(`${(error as Error).message}\nusage: npm run lab -- sim ${name} ${usage.join(' ')}`);
     return process.exit(2);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * A short sample of `npm run chaos`: one cluster under load takes the faults that no other test combines. Killed, frozen and
+ * A short sample of `npm run lab -- chaos`: one cluster under load takes the faults that no other test combines. Killed, frozen and
  * replaced leaders, cloned storage, damaged disks and rolling updates have tests of their own.
  */
 import { execFile } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
  * Our applies send `fieldValidation=Ignore`, which spares the API server a second parse. That is safe only while an apply treats unknown
- * fields alike at each level. `npm run test:versions` runs this file on each version.
+ * fields alike at each level. `npm run test:release -- versions` runs this file on each version.
  */
 import { startApiServer } from '@k8sop/apiserver';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';

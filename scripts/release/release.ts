@@ -42,15 +42,7 @@ async function release(isReal: boolean, skipsTests: boolean): Promise<void> {
   assertReleasable();
   await listOutdatedLibraries();
   if (!skipsTests)
-    for (const tier of [
-      'test',
-      'test:integration',
-      'test:e2e',
-      'test:repeats',
-      'test:starts',
-      'test:versions',
-      'test:cluster',
-    ])
+    for (const tier of ['test', 'test:integration', 'test:e2e', 'test:release', 'test:cluster'])
       runVisibly('npm', 'run', tier);
   buildPackages();
   const folder = mkdtempSync(join(tmpdir(), 'k8sop-release-'));

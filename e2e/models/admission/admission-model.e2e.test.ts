@@ -1,4 +1,4 @@
-/** A short batch of `npm run sim -- admission --real`. Its control plane has no controllers, whose writes would call the rules too. */
+/** A short batch of `npm run lab -- sim admission --real`. Its control plane has no controllers, whose writes would call the rules too. */
 import { expect, it } from 'vitest';
 import { openAdmissionModel } from './admission-model.ts';
 import { ControlPlane } from '../../harness/control-plane.ts';
@@ -10,7 +10,7 @@ it.skipIf(isKubernetesBefore('1.30'))(
     await using plane = await ControlPlane.start(AbortSignal.timeout(170_000), { controllers: false });
     await using model = await openAdmissionModel({ real: plane.access, resizes: !isKubernetesBefore('1.33') });
     for (let seed = 1; seed <= 20; seed += 1) {
-      const repeat = `npm run sim -- admission --real --runs 1 --seed ${seed}`;
+      const repeat = `npm run lab -- sim admission --real --runs 1 --seed ${seed}`;
       expect({ repeat, ...(await model.run(model.generate(seed))) }).toEqual({ repeat });
     }
   },

@@ -1,4 +1,4 @@
-/** A few histories of the deploy model. `npm run sim -- deploy` runs many. */
+/** A few histories of the deploy model. `npm run lab -- sim deploy` runs many. */
 import { expect, it } from 'vitest';
 import { generateHistory } from './history.ts';
 import { runHistory } from './run-history.ts';

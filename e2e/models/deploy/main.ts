@@ -1,4 +1,4 @@
-/** `npm run sim -- deploy [--log]`: seeded histories of deploys and uninstalls, with kills, outages, crashes and concurrent commands. */
+/** `npm run lab -- sim deploy [--log]`: seeded histories of deploys and uninstalls, with kills, outages, crashes and concurrent commands. */
 import { generateHistory, type History, smallerHistories } from './history.ts';
 import { runHistory } from './run-history.ts';
 import { type Model, runSeeds } from '../run-seeds.ts';

@@ -1,6 +1,6 @@
 /**
  * Runs `checkRecovery` and `checkSpecs` on ports of the bugs that two research tools have published, and on a corrected twin of each:
- * `npm run sim -- papers`. A seed is the number of a port. A twin that fails is a violation, and so is finding under 85 % of a paper's bugs.
+ * `npm run lab -- sim papers`. A seed is the number of a port. A twin that fails is a violation, and so is finding under 85 % of a paper's bugs.
  */
 import { isRuntimeError } from '@k8sop/operator';
 import { acto } from './acto.ts';

@@ -1,4 +1,4 @@
-/** A few pairs of `npm run sim -- plan`. They break conversion webhooks, so they have a control plane of their own. */
+/** A few pairs of `npm run lab -- sim plan`. They break conversion webhooks, so they have a control plane of their own. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ControlPlane } from '../../harness/control-plane.ts';
 import { changes, drawPair, pairOf } from './changes.ts';

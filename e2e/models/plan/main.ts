@@ -1,5 +1,5 @@
 /**
- * `npm run sim -- plan [--change TEXT] [--verbose]`: plans pairs of releases on a real control plane, rolls them out, and fails if a plan
+ * `npm run lab -- sim plan [--change TEXT] [--verbose]`: plans pairs of releases on a real control plane, rolls them out, and fails if a plan
  * gave a false all-clear. With `--change`, each seed has only one change, and the seeds take turns through those whose name contains TEXT.
  */
 import { ControlPlane } from '../../harness/control-plane.ts';

@@ -1,4 +1,4 @@
-/** Runs `checkRecovery` on the operators of the manual and the samples: `npm run sim -- recovery [FILTER] [--json]`. */
+/** Runs `checkRecovery` on the operators of the manual and the samples: `npm run lab -- sim recovery [FILTER] [--json]`. */
 import { parseArgs } from 'node:util';
 import { checkRecovery } from '@k8sop/operator/testing';
 import { recoveryCases } from './cases.ts';

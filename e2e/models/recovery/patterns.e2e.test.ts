@@ -1,4 +1,4 @@
-/** A short sample of `npm run sim -- recovery`, which checks all operators of the manual. */
+/** A short sample of `npm run lab -- sim recovery`, which checks all operators of the manual. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

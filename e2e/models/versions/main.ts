@@ -1,7 +1,7 @@
 /**
  * Runs seeded histories of writes and releases against a kind with up to three versions, and compares each step with a reference.
  *
- *     npm run sim -- versions [--real]
+ *     npm run lab -- sim versions [--real]
  *
  * `--real` uses a real control plane instead of the embedded API server; add `--jobs 3` there. The other flags are in run-seeds.ts.
  */

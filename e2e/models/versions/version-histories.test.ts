@@ -1,4 +1,4 @@
-/** A short batch of the histories of `npm run sim -- versions`, and single cases, on the embedded API server. */
+/** A short batch of the histories of `npm run lab -- sim versions`, and single cases, on the embedded API server. */
 import { openEmbeddedServer } from './embedded-server.ts';
 import { describeVersions } from './version-cases.ts';
 

@@ -1,16 +1,13 @@
-/**
- * Three operators with mutual TLS, each a process: the CA and the certificates are rotated, and the next version rolled out,
- * while the leader writes.
- */
+/** Three operators with mutual TLS, each a process: the CA and the certificates are rotated while the leader writes. */
 import { join } from 'node:path';
 import { operatorName, peerServiceName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { request } from 'undici';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Authority, writeSecret, writeTrust } from '../../../packages/raft-grpc/test/certificates.ts';
 import { issuerSeenBy } from '../../../packages/internal/leader-election/test/raft/secured-nodes.ts';
-import type { LogLine, Replica } from '../../harness/replica.ts';
+import type { Replica } from '../../harness/replica.ts';
 import type { Stage } from '../../harness/stage.ts';
-import { openBusyStage, writeAfter } from './busy-stage.ts';
+import { openBusyStage } from './busy-stage.ts';
 
 const ordinals = [0, 1, 2];
 const limitMs = 60_000;
@@ -40,8 +37,8 @@ class SecuredCluster {
     return secured;
   }
 
-  run(ordinal: number, env: Readonly<Record<string, string>> = {}): void {
-    this.stage.replica(ordinal).start({ SECRET_DIR: this.secretOf(ordinal), ...env });
+  run(ordinal: number): void {
+    this.stage.replica(ordinal).start({ SECRET_DIR: this.secretOf(ordinal) });
   }
 
   secretOf(ordinal: number): string {
@@ -70,7 +67,7 @@ class SecuredCluster {
   }
 }
 
-/** The problems that a replica logged about its peers' certificates and versions; the test's own calls come from clients. */
+/** The problems that a replica logged about its peers' certificates; the test's own calls come from clients. */
 function peerProblems(replica: Replica): string[] {
   return replica.lines
     .filter(({ msg }) => msg === 'raft: needs attention')
@@ -81,15 +78,11 @@ function peerProblems(replica: Replica): string[] {
     );
 }
 
-function knowsLeader({ msg, leader }: LogLine): boolean {
-  return msg === 'raft: role changed' && leader !== -1;
-}
-
 const certEnds = 'k8sop_raft_certificate_expiry_timestamp_seconds{file="cert"}';
 const problems = 'k8sop_raft_problems_total';
 
 describe('three operators with mutual TLS', { timeout: 240_000 }, () => {
-  it('keep their leader while the CA and the certificates are rotated', async () => {
+  it('keep their leader while the CA and the certificates are rotated, and report the new expiry', async () => {
     const secured = await SecuredCluster.start(ours);
     const { stage } = secured;
     const leader = (await stage.awaitLeader()).ordinal;
@@ -124,28 +117,5 @@ describe('three operators with mutual TLS', { timeout: 240_000 }, () => {
     expect((await stage.awaitLeader()).ordinal).toBe(leader);
     expect(ordinals.map((ordinal) => peerProblems(stage.replica(ordinal)))).toEqual([[], [], []]);
     for (const ordinal of ordinals) expect(await secured.metric(ordinal, problems)).toBeGreaterThan(0); // the rejected calls
-  });
-
-  it('keep their leader during a rolling update to the next protocol version, until it is replaced itself', async () => {
-    const secured = await SecuredCluster.start(ours);
-    const { stage } = secured;
-    const leader = (await stage.awaitLeader()).ordinal;
-    await secured.writesContinue();
-    const { token } = stage.server.oracle;
-    const upgrade = async (ordinal: number): Promise<void> => {
-      expect((await stage.replica(ordinal).stop()).code).toBe(0);
-      secured.run(ordinal, {
-        NODE_OPTIONS: `--import=${new URL('./next-protocol.ts', import.meta.url).href}`,
-      });
-      await stage.replica(ordinal).logged(knowsLeader);
-      await secured.writesContinue();
-    };
-    for (const ordinal of ordinals.filter((one) => one !== leader)) await upgrade(ordinal);
-    expect(stage.server.oracle.token).toBe(token);
-    await upgrade(leader);
-    await writeAfter(stage, token);
-    expect(stage.server.oracle.overlaps).toEqual([]);
-    expect((await stage.awaitVoters(3, 1)).voters.length).toBe(3);
-    expect(ordinals.map((ordinal) => peerProblems(stage.replica(ordinal)))).toEqual([[], [], []]);
   });
 });

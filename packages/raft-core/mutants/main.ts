@@ -1,5 +1,5 @@
 /**
- * `npm run mutants -- [--only TEXT] [--jobs J] [--simulate SECONDS] [--places] [--json]`: breaks the rules of the core and of
+ * `npm run lab -- mutants [--only TEXT] [--jobs J] [--simulate SECONDS] [--places] [--json]`: breaks the rules of the core and of
  * the log store one by one and reports which test or simulation noticed, and after how many milliseconds. `--places` only looks for
  * their places.
  *
@@ -23,7 +23,7 @@ interface Settings extends JudgeOptions {
 
 type Result = Verdict & { readonly mutant: Mutant };
 
-const usage = 'usage: npm run mutants -- [--only TEXT] [--jobs J] [--simulate SECONDS] [--places] [--json]';
+const usage = 'usage: npm run lab -- mutants [--only TEXT] [--jobs J] [--simulate SECONDS] [--places] [--json]';
 
 process.exitCode = await main();
 

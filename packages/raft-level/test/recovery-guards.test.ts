@@ -1,4 +1,4 @@
-/** `whole-log`: each check of a data directory, with a fault that only this check reports. `npm run mutants` disables each in turn. */
+/** `whole-log`: each check of a data directory, with a fault that only this check reports. `npm run lab -- mutants` disables each in turn. */
 import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';

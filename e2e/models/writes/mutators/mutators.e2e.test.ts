@@ -1,4 +1,4 @@
-/** A short batch of the model of mutators, on both servers. `npm run sim -- writes --mutators` runs long ones. */
+/** A short batch of the model of mutators, on both servers. `npm run lab -- sim writes --mutators` runs long ones. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestCluster } from '../../../../packages/tools/apiserver/test/harness/test-cluster.ts';
 import { sharedControlPlane } from '../../../harness/shared-control-plane.ts';

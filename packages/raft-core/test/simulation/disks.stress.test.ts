@@ -7,7 +7,7 @@ it('no leader lacks an acknowledged write after wipes, restarts, backups and res
   const counts = emptyDiskCounts();
   for (let seed = 1; seed <= 12; seed++) {
     const violation = await runDiskHistory(diskHistory(seed), counts).catch(String);
-    expect(violation, `repeat: npm run sim -- disks --runs 1 --seed ${seed}`).toBeUndefined();
+    expect(violation, `repeat: npm run lab -- sim disks --runs 1 --seed ${seed}`).toBeUndefined();
   }
   expect(Object.values(counts)).not.toContain(0);
 });

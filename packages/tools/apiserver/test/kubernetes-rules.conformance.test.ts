@@ -1,6 +1,6 @@
 /**
  * Replays recorded requests that each show one rule of a real server, if the recording is next to the checkout (or in
- * K8SOP_RULES). `npm run conformance -- DIR --verbose` prints each difference.
+ * K8SOP_RULES). `npm run lab -- conformance DIR --verbose` prints each difference.
  */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';

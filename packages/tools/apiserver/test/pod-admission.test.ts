@@ -1,4 +1,4 @@
-/** Pods and workloads as kube-apiserver admits them. `npm run fidelity` sends such requests to a real one, too. */
+/** Pods and workloads as kube-apiserver admits them. `npm run lab -- fidelity` sends such requests to a real one, too. */
 import { describe, expect, it } from 'vitest';
 import type { ApiResponse } from './api-client.ts';
 import { serveTests } from './serve-tests.ts';

@@ -230,7 +230,7 @@ describe('the installed package k8sop', () => {
     });
   });
 
-  const testedElsewhere = ['webapp-operator', 'postgres-operator']; // the default, and one that npm run test:starts has
+  const testedElsewhere = ['webapp-operator', 'postgres-operator']; // the default, and one that npm run test:release -- starts has
   const samples = readdirSync(join(checkout, 'apps')).filter((sample) => !testedElsewhere.includes(sample));
 
   /** The output of `npm test` in a new project, which must install and compile. */
@@ -245,7 +245,7 @@ describe('the installed package k8sop', () => {
     return await mustRun(folder, 'npm', 'test', '--', ...testFlags);
   }
 
-  // The samples' tests run in `apps`, and `npm run test:starts` repeats them in new projects.
+  // The samples' tests run in `apps`, and `npm run test:release -- starts` repeats them in new projects.
   it.each(samples)(
     'k8sop new --sample %s writes a project that installs, compiles, passes its check and loads its tests',
     { timeout: 300_000 },

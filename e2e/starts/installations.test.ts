@@ -1,11 +1,11 @@
-/** Installations that CI covers with another package manager, or with the other form of the packages. `npm run test:repeats` runs them. */
+/** Installations that CI lacks: with the other package manager, from the other packed form, from a registry, and as an upgrade. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { checkout, EmptyProject, mustRun, pnpm, run } from '../../cli/test/empty-project.ts';
-import { type LocalRegistry, startLocalRegistry } from './local-registry.ts';
-import { deploy, deployed } from './new-operator.ts';
-import { developmentSteps, firstTest, releaseSteps } from './project-steps.ts';
+import { checkout, EmptyProject, mustRun, pnpm, run } from '../../packages/tools/cli/test/empty-project.ts';
+import { type LocalRegistry, startLocalRegistry } from '../../packages/tools/k8sop/test/local-registry.ts';
+import { deploy, deployed } from '../../packages/tools/k8sop/test/new-operator.ts';
+import { developmentSteps, firstTest, releaseSteps } from '../../packages/tools/k8sop/test/project-steps.ts';
 import {
   facadeSteps,
   installedIn,
@@ -16,8 +16,8 @@ import {
   projectWith,
   upgrade,
   versionsIn,
-} from './separate-install.ts';
-import { emitLibrary, libraryOfEveryType } from './user-declarations.ts';
+} from '../../packages/tools/k8sop/test/separate-install.ts';
+import { emitLibrary, libraryOfEveryType } from '../../packages/tools/k8sop/test/user-declarations.ts';
 
 let packed: EmptyProject;
 

@@ -1,22 +1,11 @@
-/**
- * Installing from this repository's git URL, where the package manager clones and builds it and leaves no build tools
- * behind, and starting a project in a fresh clone. `packages/tools/k8sop/test/git-install.e2e.test.ts` has the install with pnpm.
- */
+/** Starting a project in a fresh clone. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { checkout, EmptyProject, mustRun } from '../../packages/tools/cli/test/empty-project.ts';
-import { quickStart, useInstalled } from '../../packages/tools/k8sop/test/new-operator.ts';
+import { quickStart } from '../../packages/tools/k8sop/test/new-operator.ts';
 
 const reconciled = 'patch deployments.apps default/shop';
-
-it('npm installs the package from a git URL', { timeout: 600_000 }, async () => {
-  await using project = await EmptyProject.create();
-  await mustRun(project.folder, 'npm', 'install', '--allow-git=root', '--prefer-offline', `git+file://${checkout}`);
-  expect(await useInstalled(project)).toContain(reconciled);
-  const megabytes = Number.parseInt(await mustRun(project.folder, 'du', '-sm', 'node_modules'), 10);
-  expect(megabytes).toBeLessThan(150);
-});
 
 it("a fresh clone starts a project with the README's command, although npx may not install", {
   timeout: 600_000,
