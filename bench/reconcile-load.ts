@@ -18,7 +18,7 @@ export interface Call {
 }
 
 export const webappPath = '/apis/example.com/v1/namespaces/default/webapps';
-const deployments = '/apis/apps/v1/namespaces/default/deployments';
+export const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const services = '/api/v1/namespaces/default/services';
 const finalizer = 'webapp.example.com/finalizer';
 const fieldManager = 'fieldManager=webapps.example.com&fieldValidation=Ignore';
