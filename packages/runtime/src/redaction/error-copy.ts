@@ -1,7 +1,10 @@
-/** A copy of an error that serializers see only in part, and that code can use like the original. */
+/**
+ * The copy that `redactError` returns. A logger or `JSON.stringify` sees only its enumerable fields, which are the redacted ones. Code can
+ * still use it like the original: `instanceof` holds, and `copy.response.status` reads the original through a getter that is not enumerable.
+ */
 import { inspect } from 'node:util';
 
-/** An error of the same class with `fields`. Its other members are not enumerable, and lead to the original until they are assigned. */
+/** An error of the same class with `fields`. Each other member reads the original, until someone assigns it a value of its own. */
 export function errorCopy(original: Error, fields: PropertyDescriptorMap): Error {
   const copy = new Error();
   delete copy.stack;

@@ -4,7 +4,7 @@
  */
 import type { KubeClient, ListReceiver, Scope, WatchEvent, WatchStream } from '../client/kube-client.ts';
 import { isStatusError } from '../client/status-error.ts';
-import { listChannel, type ListTrace, watchChannel } from '../client/trace-channels.ts';
+import { listChannel, type ListTrace, trace, watchChannel } from '../client/trace-channels.ts';
 import type { Clock, Timer } from '../clock.ts';
 import type { Logger } from '../logger.ts';
 import { type Counter, type Metrics, noMetrics } from '../metrics.ts';
@@ -272,7 +272,7 @@ export class Watcher<T extends KubeObject> implements AsyncDisposable {
         ...(limit === undefined ? {} : { limit }),
         ...(token === undefined ? {} : { continue: token }),
       };
-      const page = await listChannel.tracePromise(() => client.listPage(kind, options), this.#traced());
+      const page = await trace(listChannel, this.#traced(), () => client.listPage(kind, options));
       if (signal.aborted) {
         return;
       }

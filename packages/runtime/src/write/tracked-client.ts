@@ -102,6 +102,9 @@ export class TrackedClient implements WriteClient {
       const isOwn = result.created || request.isOwn(before, result.object);
       if (isOwn && isComparableVersion(resourceVersion)) proof = { own: true, resourceVersion };
       return result;
+    } catch (error) {
+      caches.noteFailure(kind, error);
+      throw error;
     } finally {
       write.settle(proof);
     }

@@ -26,7 +26,10 @@ export async function assertAcceptedAsNew(
   }
 }
 
-/** Whether a quota forbids only one more object of the kind, for which the deletion makes room. */
+/**
+ * Whether a quota forbids only one more object of the kind, for which the deletion makes room. The message then names a single resource,
+ * whose use equals its limit: `exceeded quota: team, requested: count/jobs.batch=1, used: count/jobs.batch=5, limited: count/jobs.batch=5`.
+ */
 function isAtObjectLimit(error: unknown, { plural }: ResourceKind): boolean {
   const onlyCount = new RegExp(
     `exceeded quota: \\S+ requested: ((?:count/)?${plural}[\\w.-]*)=1, used: \\1=([1-9]\\w*), limited: \\1=\\2$`,
@@ -34,7 +37,7 @@ function isAtObjectLimit(error: unknown, { plural }: ResourceKind): boolean {
   return isServerStatus(error, 403) && onlyCount.test(error.message);
 }
 
-/** The Service without the ports and addresses that its predecessor has allocated. */
+/** The Service without the ports and addresses that its predecessor has allocated. A dry run would reject those as taken. */
 function withoutHeldAddresses(desired: KubeObject, present: KubeObject): KubeObject {
   const { spec: { ports = [], healthCheckNodePort, clusterIPs = [] } = {} } = present as KubeObject & {
     readonly spec?: { ports?: readonly JsonObject[]; healthCheckNodePort?: number; clusterIPs?: readonly string[] };

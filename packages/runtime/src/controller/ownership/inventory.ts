@@ -8,7 +8,7 @@
  */
 import { fitName } from '../../object/truncate.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { formatKey, type ObjectKey } from '../../object/object-key.ts';
+import { formatKey, type ObjectKey, parseKey } from '../../object/object-key.ts';
 import { refersToKind } from '../../object/owner-ref.ts';
 import {
   apiVersionPattern,
@@ -122,6 +122,22 @@ export function withResource(inventory: Inventory, kind: ResourceKind, key: stri
   const after = { ...plainKind(kind), keys: keys.length > maxNamed ? [wildcardName] : keys };
   const resources = [...inventory.resources.filter((listed) => listed !== before), after];
   return { ...inventory, resources: resources.toSorted((a, b) => resourceId(a).localeCompare(resourceId(b))) };
+}
+
+/** The entries of both. */
+export function mergeInventories(
+  inventory: Inventory,
+  other: Inventory,
+  spec: Pick<ControllerSpec, 'namespaces'>,
+): Inventory {
+  let merged: Inventory = { ...inventory, witness: inventory.witness ?? other.witness };
+  for (const listed of other.children) {
+    for (const key of listed.keys) merged = withChild(merged, listed, parseKey(key), spec);
+  }
+  for (const listed of other.resources) {
+    for (const key of listed.keys) merged = withResource(merged, listed, key);
+  }
+  return merged;
 }
 
 /** The entries of `resources` that may have children without an owner reference. */

@@ -3,14 +3,37 @@
  * probe or a hook, and another port of the same name. Pure.
  */
 import { isObject } from '@k8sop/builders/internal';
-import type { JsonObject, JsonValue } from '../../object/kube-object.ts';
+import {
+  asJson,
+  type JsonObject,
+  type JsonValue,
+  type KubeObject,
+  type ManagedFieldsEntry,
+} from '../../object/kube-object.ts';
+import { type FieldSet, foreignEntries } from '../field-set.ts';
+import type { Write } from '../merged-content.ts';
 
 /** Names of nodes in a field set. */
 export type FieldPath = readonly string[];
 
-const holdersOfActions = ['livenessProbe', 'readinessProbe', 'startupProbe', 'postStart', 'preStop'];
+/** A field in the entry of another manager. */
+export interface ForeignField {
+  readonly entry: ManagedFieldsEntry;
+  readonly path: FieldPath;
+  readonly node: FieldSet;
+}
+
+const probes = ['livenessProbe', 'readinessProbe', 'startupProbe'];
+const hooks = ['postStart', 'preStop'];
+const holdersOfActions = [...probes, ...hooks];
 const actions = ['exec', 'httpGet', 'tcpSocket', 'grpc', 'sleep'];
 const places = ['env', 'volumes', 'ports', ...holdersOfActions];
+const placesInContainer = ['env', 'ports', ...probes, ...hooks.map((hook) => `lifecycle.${hook}`)];
+
+export const placesInPodSpec: readonly string[] = [
+  'volumes',
+  ...['containers', 'initContainers'].flatMap((list) => placesInContainer.map((place) => `${list}.${place}`)),
+];
 
 /**
  * The list, probe or hook that holds the `field` of a 422, such as `spec.ports` for `spec.ports[1].name`. The 422 often names our own
@@ -24,8 +47,20 @@ export function placeOf(field: string): string | undefined {
   return places.includes(path.at(-1) ?? '') ? path.join('.') : undefined;
 }
 
+/** The alternatives to the manifest that other managers own at these places of `live`. */
+export function foreignAlternatives(write: Write, live: KubeObject, at: readonly string[]): readonly ForeignField[] {
+  const paths = at.flatMap((place) => alternativesAt(place.split('.'), asJson(write.desired), asJson(live)));
+  if (paths.length === 0) return [];
+  return foreignEntries(live, write).flatMap((entry) =>
+    paths.flatMap((path) => {
+      const node = path.reduce((parent, name) => parent?.[name], entry.fieldsV1 as FieldSet | undefined);
+      return node === undefined ? [] : [{ entry, path, node }];
+    }),
+  );
+}
+
 /** What `live` has at a place that cannot exist beside what `desired` has there. */
-export function alternativesAt(
+function alternativesAt(
   [name = '', ...rest]: readonly string[],
   desired: JsonObject,
   live: JsonObject,
