@@ -8,6 +8,7 @@ import { isWorkload, type Workload } from '../../workload.ts';
 import { titleOf } from '../cluster.ts';
 import { isOfK8sop } from '../installation.ts';
 import type { Rollout } from '../preflight.ts';
+import { isDerived, isReplacedMount } from './derived-fields.ts';
 
 export interface WorkloadChange {
   /** Such as `env LOG_LEVEL removed`. It has no value of a variable, an argument or an annotation, any of which may be secret. */
@@ -15,13 +16,6 @@ export interface WorkloadChange {
   readonly isLoss: boolean;
 }
 
-/** The fields that follow from the operator's code, so that no setting is lost with them. */
-const derivedField = /\.env\[K8SOP_(WEBHOOK_NAME|LEASE)\]$|\[operator\]\.(ports|\w+Probe)|\.topologySpreadConstraints/;
-/** The same, but only if the release drops Raft. Otherwise they are the user's. */
-const raftField =
-  /\.env\[(K8SOP_RAFT_(DATA|TLS)_\w+|UV_THREADPOOL_SIZE)\]$|\.volume(s|Mounts)\[(tls|data)\]|\.securityContext/;
-/** The mount of Raft's Secret. Replicas with managed certificates copy the same Secret instead. */
-const secretMountField = /\.volumes\[tls\]\.secret$|\.volumeMounts\[tls\]\.readOnly$/;
 /** These repeat another change, or are the trace of `kubectl rollout restart`. */
 const ignoredField =
   /\["(app\.kubernetes\.io\/version|kubectl\.kubernetes\.io\/restartedAt|k8sop\.dev\/(applied-as|checksum))"\]$/;
@@ -45,7 +39,7 @@ export function workloadChanges({ release, installation, results }: Rollout): re
   const compare = (before: object, after: object, prefix = ''): WorkloadChange[] =>
     fieldChanges(before, after)
       .filter(({ path }) => !ignoredField.test(path))
-      .filter(({ path }) => !(copiesMountedSecret(installed, next) && secretMountField.test(path)))
+      .filter(({ path }) => !isReplacedMount(path, installed, next))
       .map((field) => changeOf(field, prefix, dropsRaft));
   const compareMetadata = (kind: string, field: 'labels' | 'annotations'): WorkloadChange[] => {
     const [before, after] = [installation.current, results].map(
@@ -64,12 +58,6 @@ export function workloadChanges({ release, installation, results }: Rollout): re
       kind in settingOfKind ? [{ text: `${settingOfKind[kind]} removed`, isLoss: true }] : [],
     ),
   ];
-}
-
-function copiesMountedSecret(installed: Workload, next: Workload): boolean {
-  const mounted = installed.spec.template.spec.volumes?.find(({ name }) => name === 'tls')?.secret?.secretName;
-  const { env = [] } = next.spec.template.spec.containers[0];
-  return env.some(({ name, value }) => name === 'K8SOP_RAFT_TLS_SECRET' && value === mounted);
 }
 
 /** The entries of `envFrom` and `tolerations` get names, so that a change names the entry. */
@@ -97,8 +85,7 @@ function changeOf(field: FieldChange, prefix: string, dropsRaft: boolean): Workl
   const { path, before, after } = field;
   const [from, to] = [before, after].map((value) => parseQuantity(String(value)));
   const isLowered = /\.(replicas|resources\..*)$/.test(path) && from && to && compareQuantities(to, from) < 0;
-  const isLoss =
-    isLowered === true || (after === undefined && !derivedField.test(path) && !(dropsRaft && raftField.test(path)));
+  const isLoss = isLowered === true || (after === undefined && !isDerived(path, dropsRaft));
   const isFull = /^kind$|\[operator\]\.image$/.test(path);
   const text = isFull
     ? `${path.split('.').at(-1)}: ${String(before)} → ${String(after)}`
