@@ -84,6 +84,8 @@ export interface OperatorTest extends AsyncDisposable {
   /**
    * Compares the operator's requests with the RBAC permissions that its manifests grant. Both lists are empty when they match; otherwise they have the calls to
    * add and to remove: `expect(t.rbac()).toEqual({ missing: [], unused: [] })`.
+   *
+   * @remarks It reports neither an unused `deletable: true`, nor requests from before a `t.api.trace.clear()`.
    */
   rbac(): RightsReport;
 }

@@ -1,6 +1,8 @@
 /**
  * The outcome that runs without faults have in common. A value that differs between them is generated, such as a password or a UID.
  * It may have any value in another run, but it must be equal to, or contain, the same other generated values. Pure.
+ *
+ * So a stale hash of a generated value passes. A word that touches a generated value, as in `adminX7k2`, counts as generated too.
  */
 import { Alignment, type Changed, minRelatedLength, type Part, type Path } from './align-trees.ts';
 import type { Outcome } from './cluster-history.ts';
