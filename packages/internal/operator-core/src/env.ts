@@ -4,7 +4,7 @@
 
 import { hostname } from 'node:os';
 import { type ClusterEnvironment, RuntimeError } from '@k8sop/runtime';
-import { clusterEnvironmentOf, portOf } from '@k8sop/runtime/internal';
+import { clusterEnvironmentOf, podNamespaceOf, portOf } from '@k8sop/runtime/internal';
 
 export interface OperatorEnvironment {
   /** Where the cluster is: `KUBECONFIG`, the pod's service account, or `~/.kube/config`. */
@@ -15,6 +15,8 @@ export interface OperatorEnvironment {
   readonly logLevel: string;
   /** `POD_NAME`, else the host's name: names this process in events. */
   readonly instance: string;
+  /** `POD_NAMESPACE`, else the service account's, else `default`. */
+  readonly namespace: string;
   /** `K8SOP_LEASE`: the Lease of an operator that has chosen no election. The generated manifests set it. */
   readonly lease: string | undefined;
   /** `KUBERNETES_SERVICE_HOST`, which each pod has, is not set. */
@@ -33,6 +35,7 @@ export function readEnvironment(env: NodeJS.ProcessEnv = process.env): OperatorE
     probePort: portOf(env['K8SOP_PROBE_PORT'], 'K8SOP_PROBE_PORT'),
     logLevel: levelOf(env['K8SOP_LOG_LEVEL']),
     instance: env['POD_NAME'] ?? hostname(),
+    namespace: podNamespaceOf(env),
     lease: env['K8SOP_LEASE'] || undefined,
     isOutsidePod: !env['KUBERNETES_SERVICE_HOST'],
     production: env['NODE_ENV'] === 'production',

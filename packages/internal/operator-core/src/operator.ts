@@ -416,7 +416,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Declares the kinds of the children that this controller applies. k8sop watches and caches them, and grants the RBAC permissions to read
-   * and write them. A change of a child reconciles its owner, which repairs drift. An apply of an undeclared kind throws.
+   * and write them. A change of a child reconciles its owner, which repairs drift. If a controller declares any write, an apply of an
+   * undeclared kind throws.
    *
    * Deleting a child with `ctx.prune`, `ctx.delete` or `onImmutable` also needs `{ kind, deletable: true }`.
    *
@@ -804,7 +805,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   /**
    * Runs the operator until SIGTERM, SIGINT or `signal`, then drains and resolves. A failing reconcile never stops the operator.
    *
-   * Outside a pod, it changes the cluster of your current kubeconfig. It throws if it would reconcile all objects beside its deployed pods.
+   * Outside a pod, it changes the cluster of your current kubeconfig. It throws if it would reconcile all objects beside its deployed pods,
+   * unless they hold the Lease that it uses.
    * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`
    *
    * @example

@@ -2,7 +2,7 @@
  * Runs controllers in this process, from reading the environment to the last drained reconcile: one client, cache, gate, probe server
  * and metrics registry for all of them.
  */
-import { asElection, LeaseElection, type OpenElection } from '@k8sop/leader-election';
+import { asElection, LeaseElection, needsOf, type OpenElection } from '@k8sop/leader-election';
 import {
   type Clock,
   type ClusterAuth,
@@ -10,6 +10,7 @@ import {
   type Informer,
   type KubeObject,
   type Logger,
+  type ObjectKey,
   openClusterAuth,
   type ReplicatedState,
   RuntimeError,
@@ -103,7 +104,11 @@ export async function runControllers(
     const client = new (connection?.Client ?? HttpKubeClient)({ ...shared, ...limits, userAgent });
     if (environment.isOutsidePod && settings.deployedAs !== undefined && mayOverlap(specs, settings)) {
       await using reader = new HttpKubeClient({ ...shared, userAgent });
-      await assertNotDeployed(settings.deployedAs, reader, stop.signal);
+      await assertNotDeployed(
+        { name: settings.deployedAs, lease: leaseOf(settings, environment) },
+        reader,
+        stop.signal,
+      );
     }
     await using served =
       settings.webhooks === undefined
@@ -132,6 +137,12 @@ export async function runControllers(
 /** Whether this process would reconcile the objects of its deployed pods. A gate without a name, as that of `k8sop dev`, decides for itself. */
 function mayOverlap(specs: readonly DeployedSpec[], { election }: RunSettings): boolean {
   return specs.some(reconcilesAll) && (election === undefined || asElection(election).name !== undefined);
+}
+
+/** The Lease that this process would acquire, if any. */
+function leaseOf({ election }: RunSettings, environment: OperatorEnvironment): ObjectKey | undefined {
+  const needs = needsOf(election ?? impliedLease(undefined, environment));
+  return needs?.by === 'lease' ? { name: needs.name, namespace: needs.namespace ?? environment.namespace } : undefined;
 }
 
 interface SharedPorts {

@@ -37,11 +37,9 @@ describe('while reconciles fail', () => {
   it('the verdict of readyAs on an earlier generation is withdrawn, until the spec is corrected', async () => {
     await using t = await testOperator(failingIf(isTooLarge, ofChildren));
     await readyAfter(t, 1);
-    expect(await readyAfter(t, 2)).toMatchObject({
-      status: 'Unknown',
-      reason: 'ReconcileFailed',
-      observedGeneration: 2,
-    });
+    const withdrawn = await readyAfter(t, 2);
+    expect(withdrawn).toMatchObject({ status: 'Unknown', reason: 'ReconcileFailed' });
+    expect(withdrawn).not.toHaveProperty('observedGeneration');
     expect(await readyAfter(t, 0)).toMatchObject({ status: 'True', observedGeneration: 3 });
   });
 
@@ -71,6 +69,47 @@ describe('while reconciles fail', () => {
     await readyAfter(t, 1);
     expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
     expect(runs).toBeGreaterThan(2);
+  });
+
+  const deleteChild = (t: OperatorTest) => t.delete(ConfigMap, 'shop');
+  const editChild = (t: OperatorTest) => t.apply(new ConfigMap('shop').label('backup', 'daily'));
+
+  it.each([
+    ['is withdrawn after a child was deleted', deleteChild, 'Unknown'],
+    ['stays after a child was changed', editChild, 'True'],
+  ])('the verdict %s, and is True after the next success', async (_, change, status) => {
+    let isDown = false;
+    await using t = await testOperator(failingIf(() => isDown, ofChildren));
+    await readyAfter(t, 1);
+    isDown = true;
+    await change(t);
+    expect(await readyAfter(t, 1)).toMatchObject({ status });
+    isDown = false;
+    expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
+  });
+
+  it('the verdict stays if a reconcile has restored the deleted child before the failures', async () => {
+    let isDown = false;
+    await using t = await testOperator(failingIf(() => isDown, ofChildren).requeueAfter('1s'));
+    await readyAfter(t, 1);
+    await deleteChild(t);
+    await t.until(ConfigMap, 'shop');
+    await t.idle();
+    isDown = true;
+    expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
+  });
+
+  it('a verdict that the failing reconcile has confirmed stays after a child was deleted', async () => {
+    const operator = Operator.for(App)
+      .owns(ConfigMap)
+      .reconcile(async (ctx) => {
+        await ctx.setCondition(await ofChildren(ctx));
+        throw new Error('the last step fails');
+      });
+    await using t = await testOperator(operator);
+    await readyAfter(t, 1);
+    await deleteChild(t);
+    expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
   });
 });
 

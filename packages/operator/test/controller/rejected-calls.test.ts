@@ -105,6 +105,68 @@ describe('ctx.prune', () => {
     await using t = await run(inOrder(prune, apply));
     expect(t.outcomes).toEqual([outcome]);
   });
+
+  const invalid = (name: string, team: unknown = 'R&D') => new ConfigMap(name).label('team', team as string);
+
+  it.each([
+    ['an invalid label', invalid('b'), passed, ['b']],
+    ['a label of the wrong type', invalid('b', {}), passed, ['b']],
+    ['an invalid name', invalid('B'), failing('metadata.name'), ['a', 'b']],
+    ['an invalid name behind a wrong type', invalid('B', {}), failing('TYPE'), ['a', 'b']],
+    ['an invalid namespace', invalid('b').namespace('A'), failing('metadata.namespace'), ['a', 'b']],
+    ['an unknown kind', { toJSON: () => ({ ...invalid('b').unchecked(), kind: 'Map' }) }, failing('Map'), ['a', 'b']],
+  ])('follows a manifest with %s', async (_, manifest, outcome, names) => {
+    const both = inOrder(applying(new ConfigMap('a')), applying(new ConfigMap('b')));
+    await using t = await run(
+      both,
+      inOrder((ctx) => outcomeOf(applying(manifest)(ctx)), prune),
+    );
+    expect(t.outcomes).toEqual([passed, outcome]);
+    expect((await t.list(ConfigMap)).map(({ metadata }) => metadata.name)).toEqual(names);
+  });
+});
+
+it.each<[string, Step, unknown]>([
+  ['leaves it', (ctx) => ctx.delete(Service, 'theirs'), passed],
+  [
+    'throws if it has its UID',
+    async (ctx) => ctx.delete(Service, 'theirs', { uid: (await ctx.get(Service, 'theirs'))?.metadata.uid ?? '' }),
+    failing('is not a child'),
+  ],
+])('ctx.delete of an object of an owned kind that is no child %s', async (_, remove, outcome) => {
+  await using t = await run(applying(new Service('theirs').port(80), { owned: false }), remove);
+  expect(t.outcomes).toEqual([passed, outcome]);
+  expect(await t.get(Service, 'theirs')).toBeDefined();
+});
+
+it.each([
+  ['false', passed],
+  ['True', failing('write the string "true" or "false"')],
+  ['', failing('write the string "true" or "false"')],
+])('a child that was kept gets k8sop.dev/keep: %j', async (value, outcome) => {
+  const keeping = (keep: string) => applying(new ConfigMap('history').annotation('k8sop.dev/keep', keep));
+  await using t = await run(keeping('true'), keeping(value));
+  expect(t.outcomes).toEqual([passed, outcome]);
+  const { annotations } = (await t.until(ConfigMap, 'history')).metadata;
+  expect(annotations?.['k8sop.dev/keep']).toBe(outcome === passed ? undefined : 'true');
+});
+
+it('ctx.get with watch outside the namespaces returns the object, and the periodic reconcile reads it again', async () => {
+  const operator = Operator.for(App)
+    .namespaces('default')
+    .uses(ConfigMap, ['get', 'list', 'watch'])
+    .requeueAfter('1m')
+    .reconcile(async (ctx) => {
+      const settings = await ctx.get(ConfigMap, 'settings', { namespace: 'kube-public', watch: true });
+      await ctx.setStatus({ id: settings?.data?.['id'] ?? 'none' });
+    });
+  await using t = await testOperator(operator);
+  await t.apply(App.manifest('shop', { spec: { step: 0 } }));
+  await t.until(App, 'shop', ({ status }) => status?.id === 'none');
+  await t.apply(new ConfigMap('settings').namespace('kube-public').data('id', 'a'));
+  await t.idle();
+  await t.advance('2m');
+  expect((await t.until(App, 'shop', ({ status }) => status?.id !== 'none')).status).toEqual({ id: 'a' });
 });
 
 it.each(['replace', 'orphan'])(
@@ -129,13 +191,32 @@ describe('a second ctx.apply of one object', () => {
         metadata: { name: ctx.name, annotations: { [name]: 'yes' } },
       });
 
-  it.each<[string, Record<string, string>, unknown, object]>([
-    ['omits a field', { b: '2' }, failing('set all fields in one apply'), { a: '1' }],
-    ['changes and adds fields', { a: '2', b: '2' }, passed, { a: '2', b: '2' }],
-  ])('%s', async (_, data, outcome, stored) => {
+  it.each<[string, Record<string, string>]>([
+    ['omits a field', { b: '2' }],
+    ['changes and adds fields', { a: '2', b: '2' }],
+  ])('counts if it %s', async (_, data) => {
     await using t = await run(inOrder(first, applying(new ConfigMap('settings').data(data))));
+    expect(t.outcomes).toEqual([passed]);
+    expect((await t.get(ConfigMap, 'settings'))?.data).toEqual(data);
+  });
+
+  const password = applying(new Secret('db').data('password', 'a'));
+  const url = applying(new Secret('db').data('url', 'a'));
+  const rejected: Step = (ctx) => outcomeOf(ctx.apply(Secret.manifest('db', { data: { password: 'no base64' } })));
+
+  it.each<[string, Step, unknown, string]>([
+    ['may not drop a key of a Secret', inOrder(password, url), failing('again without password'), 'password'],
+    ['may not drop it after a failed apply', inOrder(password, rejected, url), failing('again without'), 'password'],
+    ['may drop a key whose apply has failed', inOrder(rejected, url), passed, 'url'],
+  ])('%s', async (_, step, outcome, key) => {
+    await using t = await run(step);
     expect(t.outcomes).toEqual([outcome]);
-    expect((await t.get(ConfigMap, 'settings'))?.data).toEqual(stored);
+    expect(Object.keys((await t.get(Secret, 'db'))?.data ?? {})).toEqual([key]);
+  });
+
+  it('may not drop a key whose apply is still in progress', async () => {
+    await using t = await run((ctx) => Promise.all([password(ctx), url(ctx)]));
+    expect(t.outcomes).toEqual([failing('again without password')]);
   });
 
   it('may omit a field of the reconciled object', async () => {
@@ -164,21 +245,6 @@ describe('ctx.apply of a Secret whose values it has applied before', () => {
   });
 });
 
-it.each<[string, (container: typeof app) => typeof app, unknown]>([
-  [
-    'inserts a variable before one with another source',
-    (one) => one.env('MODE', 'a').env('PEER', 'b').envFromField('POD', 'metadata.name'),
-    passed,
-  ],
-  ['omits a variable', (one) => one.env('MODE', 'a'), failing('would remove fields of the first')],
-])('a second apply %s', async (_, second, outcome) => {
-  const withContainer = (container: typeof app): Step => applying(new Deployment('shop').container(container));
-  await using t = await run(
-    inOrder(withContainer(app.env('MODE', 'a').envFromField('POD', 'metadata.name')), withContainer(second(app))),
-  );
-  expect(t.outcomes).toEqual([outcome]);
-});
-
 it('lets ctx.patch pass an empty status beside a label', async () => {
   await using t = await run((ctx) => ctx.patch(ctx.resource, { status: {}, metadata: { labels: { a: 'b' } } }));
   expect(t.outcomes).toEqual([passed]);
@@ -191,7 +257,7 @@ describe('a second ctx.setStatus', () => {
       ctx.setStatus(status);
 
   it.each([
-    [{ phase: 'Up' }, failing('pass it again, or id: undefined'), { id: 'a', phase: 'Up' }],
+    [{ phase: 'Up' }, passed, { id: 'a', phase: 'Up' }],
     [{ id: 'a', phase: 'Up' }, passed, { id: 'a', phase: 'Up' }],
     [{ id: undefined, phase: 'Up' }, passed, { phase: 'Up' }],
   ])('gets %o after the first has added an id', async (second, outcome, stored) => {
@@ -288,6 +354,44 @@ describe('objects whose names collide', () => {
     await using t = await run(inOrder(...calls));
     expect(t.outcomes).toEqual([failing(message)]);
     expect(await t.get(last as AnyKind, 'shop')).toBeUndefined();
+  });
+
+  it('do not include a kept Job, which has no owner reference', async () => {
+    await using t = await run(
+      inOrder(cronJob, applying(new Job('once').container(app).annotation('k8sop.dev/keep', 'true'))),
+    );
+    expect(t.outcomes).toEqual([passed]);
+  });
+
+  it.each([
+    ['the Job', [CronJob, Job]],
+    ['the CronJob', [Job, CronJob]],
+  ])('are not created for a cluster-scoped owner, if %s comes last', async (_, order) => {
+    const manifests = new Map<unknown, Step>([
+      [CronJob, applying(new CronJob('default', '0 * * * *').namespace('default').container(app))],
+      [Job, applying(new Job('once').namespace('default').container(app))],
+    ]);
+    const steps = inOrder(...order.map((kind) => manifests.get(kind) as Step));
+    const outcome = Promise.withResolvers<string>();
+    const operator = Operator.for(Namespace)
+      .selector('', 'metadata.name=default')
+      .owns(CronJob, Job)
+      .reconcile(async (ctx) => outcome.resolve(await outcomeOf(steps(ctx as never))));
+    await using _test = await testOperator(operator);
+    expect(await outcome.promise).toEqual(failing('a different name from its Namespace'));
+  });
+
+  it('have a way out if the owner is the CronJob itself', async () => {
+    const outcomes = Promise.withResolvers<readonly string[]>();
+    const once = new Job('once').container(app);
+    const operator = Operator.for(CronJob)
+      .owns(Job)
+      .reconcile(async (ctx) =>
+        outcomes.resolve([await outcomeOf(ctx.apply(once)), await outcomeOf(ctx.apply(once, { owned: false }))]),
+      );
+    await using t = await testOperator(operator);
+    await t.apply(new CronJob('shop', '0 * * * *').container(app));
+    expect(await outcomes.promise).toEqual([failing('{ owned: false }'), passed]);
   });
 
   it('are told from a Job with its own name', async () => {

@@ -2,14 +2,14 @@
 import { isServerStatus } from '../client/status-error.ts';
 import { isRuntimeError } from '../errors.ts';
 import type { KubeObject } from '../object/kube-object.ts';
-import { keyOf, keyTextOf } from '../object/object-key.ts';
+import { keyOf } from '../object/object-key.ts';
 import { type Configuration, type LastApply, undoerOf } from './applied-configurations.ts';
-import { asRead } from './attempt.ts';
+import { asRead, type Attempt } from './attempt.ts';
 import { explainDroppedZeros } from './dropped-zeros.ts';
 import { keepReplicas } from './kept-replicas.ts';
 import type { ApplyRequest, ApplyResult, ResolvedConflicts } from './object-writer.ts';
 import type { PatchEntries } from './patch-entries.ts';
-import { ApplyAttempts, type Changed, type Sent } from './send-apply.ts';
+import { ApplyAttempts, type Retry, type Sent } from './send-apply.ts';
 import { returnsStoredObject, TrackedClient } from './tracked-client.ts';
 import type { SeenObject } from './write-caches.ts';
 import type { WritePorts } from './write-ports.ts';
@@ -24,54 +24,88 @@ export interface Apply<T extends KubeObject> {
   readonly configuration: Configuration;
 }
 
+/** The object has changed since the caller saw it, and the apply is not stored yet. */
+interface Changed<T extends KubeObject> {
+  readonly type: 'changed';
+  readonly seen: SeenObject<T>;
+}
+
+/** Checks the existing object, which is undefined if there is none. It returns nothing if the apply may be sent. */
+export type Check<T, Stop> = (present: T | undefined) => Promise<Stop | undefined>;
+
+/** Where the next `send` continues. */
+type Stage<T extends KubeObject> =
+  | { readonly type: 'unprepared' }
+  | { readonly type: 'prepared'; readonly before: SeenObject<T> }
+  | (Sending<T> & { readonly type: 'retrying'; readonly attempt: Attempt<T> });
+
+interface Sending<T extends KubeObject> {
+  /** The object before the first attempt. */
+  readonly before: SeenObject<T>;
+  /** The record of this process's previous apply. */
+  readonly last: LastApply | undefined;
+}
+
 export class OpenApply<T extends KubeObject> implements Disposable {
   readonly type = 'open';
   /** The object as a cache or a read showed it when the apply began. */
-  readonly seen: SeenObject<T>;
+  readonly #seen: SeenObject<T>;
   readonly #ports: OpenApplyPorts;
   readonly #apply: Apply<T>;
   readonly #client: TrackedClient;
+  readonly #attempts: ApplyAttempts<T>;
   readonly #releases: readonly (() => void)[];
-  /** The object before the first attempt. */
-  #before: SeenObject<T> | undefined;
-  /** The record of this process's previous apply. */
-  #last: LastApply | undefined;
-  #attempts: ApplyAttempts<T> | undefined;
+  #stage: Stage<T> = { type: 'unprepared' };
 
   constructor(ports: OpenApplyPorts, apply: Apply<T>, seen: SeenObject<T>, releases: readonly (() => void)[]) {
-    this.seen = seen;
+    this.#seen = seen;
     this.#ports = ports;
     this.#apply = apply;
     this.#client = new TrackedClient(ports, apply.request);
+    this.#attempts = new ApplyAttempts(this.#client, apply.request);
     this.#releases = releases;
   }
 
   /** The conflicts so far. They are also known after a failure. */
   get resolved(): readonly ResolvedConflicts[] {
-    return this.#attempts?.resolved ?? [];
+    return this.#attempts.resolved;
   }
 
   /**
-   * Sends the apply, or returns `changed` with a newer state of the object than the caller has seen. The next call continues from there.
+   * Sends the apply until it is stored, or `check` stops it. With `isChecked`, `check` gets each state of the object before an apply that is
+   * based on it.
    * @throws RuntimeError `APPLY_CONFLICT` with `details: FieldConflict[]`.
    */
-  async send(): Promise<ApplyResult<T> | Changed<T>> {
-    if (this.#before === undefined) {
-      const live = this.seen.live && (await this.#prepare(this.seen.live));
-      this.#before = { ...this.seen, live };
-      if (live !== this.seen.live) return { type: 'changed', seen: asRead(live) };
+  async complete<Stop = never>(check?: Check<T, Stop>): Promise<ApplyResult<T> | Stop> {
+    const { request } = this.#apply;
+    try {
+      for (let seen = this.#seen; ; ) {
+        const stop = request.isChecked === true && seen.isCovered ? await check?.(seen.live) : undefined;
+        if (stop !== undefined) return stop;
+        const step = await this.send();
+        if (step.type === 'applied') return step;
+        seen = step.seen;
+      }
+    } catch (error) {
+      noteFailure(this.#ports, request, error);
+      throw error;
     }
-    const before = this.#before;
-    this.#attempts ??= this.#beginAttempts(before);
-    const step = await this.#attempts.send().catch((error: unknown) => {
-      throw this.#explained(error, before);
-    });
-    return step.type === 'changed' ? step : this.#finish(step, before.live);
   }
 
-  /** `send` has thrown `error`, or the caller's check has. */
-  noteFailure(error: unknown): void {
-    noteFailure(this.#ports, this.#apply.request, error);
+  /** One round of `complete`: sends the apply, or returns `changed` with a newer state of the object. The next call continues from there. */
+  async send(): Promise<ApplyResult<T> | Changed<T>> {
+    const stage = this.#stage;
+    switch (stage.type) {
+      case 'unprepared': {
+        const live = this.#seen.live && (await this.#prepare(this.#seen.live));
+        this.#stage = { type: 'prepared', before: { ...this.#seen, live } };
+        return live === this.#seen.live ? this.send() : { type: 'changed', seen: asRead(live) };
+      }
+      case 'prepared':
+        return this.#conclude(this.#beginSending(stage.before), this.#attempts.sendFirst(stage.before));
+      case 'retrying':
+        return this.#conclude(stage, this.#attempts.send(stage.attempt));
+    }
   }
 
   [Symbol.dispose](): void {
@@ -85,12 +119,21 @@ export class OpenApply<T extends KubeObject> implements Disposable {
     return this.#ports.patchEntries.removeUnfitting(this.#client, request, scaled);
   }
 
-  #beginAttempts(before: SeenObject<T>): ApplyAttempts<T> {
+  #beginSending(before: SeenObject<T>): Sending<T> {
     const { configurations } = this.#ports;
     const { request, configuration } = this.#apply;
-    this.#last = configurations.last(configuration.subject);
+    const last = configurations.last(configuration.subject);
     if (returnsStoredObject(request)) configurations.doubt(configuration.subject);
-    return new ApplyAttempts(this.#client, request, before);
+    return { before, last };
+  }
+
+  async #conclude(sending: Sending<T>, attempts: Promise<Sent<T> | Retry<T>>): Promise<ApplyResult<T> | Changed<T>> {
+    const step = await attempts.catch((error: unknown) => {
+      throw this.#explained(error, sending.before);
+    });
+    if (step.type === 'sent') return this.#finish(step, sending);
+    this.#stage = { ...sending, type: 'retrying', attempt: step.attempt };
+    return { type: 'changed', seen: step.attempt };
   }
 
   #explained(error: unknown, { live, metadataOnly }: SeenObject<T>): unknown {
@@ -99,7 +142,7 @@ export class OpenApply<T extends KubeObject> implements Disposable {
     return explainDroppedZeros(error, request, live);
   }
 
-  async #finish({ result, attempt }: Sent<T>, before: T | undefined): Promise<ApplyResult<T>> {
+  async #finish({ result, attempt }: Sent<T>, { before: { live: before }, last }: Sending<T>): Promise<ApplyResult<T>> {
     const { configurations, metrics, patchEntries } = this.#ports;
     const { request, configuration } = this.#apply;
     const object = await patchEntries.removeAll(this.#client, request, attempt, result.object);
@@ -109,17 +152,15 @@ export class OpenApply<T extends KubeObject> implements Disposable {
     if (returnsStoredObject(request)) configurations.note(configuration, request, object, this.#shared(object));
     metrics.countApply(request, outcome);
 
-    const undoneBy = isChanged ? this.#undoer(before) : undefined;
-    if (undoneBy !== undefined)
-      request.onUndone?.({ kind: request.kind.kind, object: keyTextOf(request.desired), manager: undoneBy });
+    const undoneBy = isChanged ? this.#undoer(last, before) : undefined;
     const isRecreated = result.created && this.#endsOwnDeletion();
     return { type: 'applied', object, outcome, undoneBy, isRecreated, resolved: this.resolved };
   }
 
   /** The manager that had reverted this same manifest, if any. */
-  #undoer(before: T | undefined): string | undefined {
+  #undoer(last: LastApply | undefined, before: T | undefined): string | undefined {
     const { request, configuration } = this.#apply;
-    const undoer = this.#last?.digest === configuration.digest ? undoerOf(this.#last, request, before) : undefined;
+    const undoer = last?.digest === configuration.digest ? undoerOf(last, request, before) : undefined;
     return undoer === undefined ? undefined : (this.resolved.at(-1)?.conflicts[0]?.manager ?? undoer);
   }
 

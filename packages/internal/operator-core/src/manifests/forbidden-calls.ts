@@ -4,7 +4,7 @@
  */
 import { groupOf } from '@k8sop/builders/internal';
 import { kindOf } from '@k8sop/builders/kinds';
-import { declaredKinds, declaresWrites, isMetadataOnly, isSameKind } from '@k8sop/runtime/internal';
+import { declaredKinds, declaresWrites, isMetadataOnly, isSameKind, mayApplyUndeclared } from '@k8sop/runtime/internal';
 import { type DeployedSpec, partsOf, type UsedVerb } from '../operator-settings.ts';
 import { reconciles } from '../operator-spec.ts';
 import { applyVerbs, usesCall } from './missing-declarations.ts';
@@ -33,9 +33,19 @@ export function requiresDeclarations(operator: object): boolean {
  */
 export function missingDeclarationFor(operator: object, call: ContextCall): string | undefined {
   const specs = specsOf(operator);
-  const callers = specs.filter((spec) => reconciles(spec) && [undefined, spec.kind.kind].includes(call.owner));
-  const missing = callers.map((caller) => missingFor(caller, specs, call));
+  const missing = callersOf(specs, call).map((caller) => missingFor(caller, specs, call));
   return missing.includes(undefined) ? undefined : missing[0];
+}
+
+/** Whether `call` applies a child that no controller has declared. It runs with an administrator's permissions, but not with the generated role. */
+export function appliesUndeclaredChild(operator: object, call: ContextCall): boolean {
+  if (call.method !== 'apply' || call.options?.['owned'] === 'false') return false;
+  const callers = callersOf(specsOf(operator), call);
+  return callers.length > 0 && callers.every((caller) => mayApplyUndeclared(caller, call));
+}
+
+function callersOf(specs: readonly DeployedSpec[], { owner }: ContextCall): readonly DeployedSpec[] {
+  return specs.filter((spec) => reconciles(spec) && [undefined, spec.kind.kind].includes(owner));
 }
 
 function missingFor(caller: DeployedSpec, specs: readonly DeployedSpec[], call: ContextCall): string | undefined {

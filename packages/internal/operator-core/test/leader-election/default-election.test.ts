@@ -110,4 +110,31 @@ describe('run() outside a pod', () => {
   ])('reconciles if %s', async (_, define, readyReplicas) => {
     expect(await runBeside(define, readyReplicas)).toBe('reconciled');
   });
+
+  it('waits as a standby if the deployed pod holds its Lease, and throws if it would use another', async () => {
+    await using cluster = await startWithWebApps();
+    vi.stubEnv('KUBERNETES_SERVICE_HOST', undefined).stubEnv('POD_NAMESPACE', 'default');
+    const electing = (lease: string) => idle.deployAs('shop').withLeaderElection(new LeaseElection(lease));
+    vi.stubEnv('POD_NAME', 'shop-5c6b-k8');
+    await using pod = await RunningOperator.start(cluster, electing('turns'));
+    await deploy(cluster, electing('turns'), 1);
+    vi.stubEnv('POD_NAME', 'laptop');
+    const { kubeconfig } = cluster;
+    await expect(electing('other').logger(silentLogger).run({ kubeconfig })).rejects.toThrow('runs in this cluster');
+
+    const stop = new AbortController();
+    const isStandby = Promise.withResolvers<void>();
+    const note = (_: string, fields?: object): void => {
+      if (JSON.stringify(fields ?? {}).includes('shop-5c6b-k8')) isStandby.resolve();
+    };
+    const logger = { ...silentLogger, info: note, child: () => logger };
+    const running = electing('turns').logger(logger).probes(false).run({ kubeconfig, signal: stop.signal });
+    await Promise.race([running, isStandby.promise]);
+    await pod[Symbol.asyncDispose]();
+    await expect
+      .poll(() => cluster.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/turns'), { timeout: 30_000 })
+      .toMatchObject({ spec: { holderIdentity: expect.stringMatching(/^laptop_/) } });
+    stop.abort();
+    await running;
+  });
 });

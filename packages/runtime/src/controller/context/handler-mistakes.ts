@@ -1,27 +1,14 @@
-/** Uses of `ctx` that would not do what they seem to. Each function throws the RuntimeError `OPTION_INVALID`, with the way out. Pure. */
+/**
+ * Uses of `ctx` that would not do what they seem to. Each function throws the RuntimeError `OPTION_INVALID`, with the way out.
+ * `apply/manifest-rules.ts` has those of `ctx.apply`, and says when k8sop may reject a call. Pure.
+ */
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { RuntimeError } from '../../errors.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
-import { refersToKind } from '../../object/owner-ref.ts';
-import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isPatched, patchedFields } from '../../write/merge-patch.ts';
 import { type Action, done } from '../contract/action.ts';
 import type { ListOptions } from '../contract/context.ts';
-import { type ControllerSpec, declaresWrites } from '../contract/controller-spec.ts';
-import { includesKind, isKindsIn, type KindsIn } from '../contract/kinds-in.ts';
-
-export function assertDeclared(spec: ControllerSpec, kind: ResourceKind): void {
-  if (isSameKind(spec.kind, kind) || declaresWrites(spec, kind)) return;
-  const fix = `add .owns(${kind.kind}), or .uses(${kind.kind}, ['get', 'create', 'patch']) to leave it unwatched`;
-  throw new RuntimeError('OPTION_INVALID', `ctx.apply(): the operator has not declared the kind ${kind.kind}; ${fix}`);
-}
-
-/** It throws whatever the prune has deleted, so that the first test shows the wrong order. */
-export function assertNotPruned(pruned: readonly (ResourceKind | KindsIn)[], child: KubeObject): void {
-  if (!pruned.some((one) => (isKindsIn(one) ? includesKind([one], child) : refersToKind(one, child)))) return;
-  const problem = `${child.kind} ${child.metadata.name} is applied after a ctx.prune of its kind`;
-  throw new RuntimeError('OPTION_INVALID', `ctx.apply(): ${problem}; call ctx.prune after the last apply`);
-}
 
 /** A live read takes a missing `namespace` for all namespaces. That is what a call without the option means, if its owner has none. */
 export function assertListNamespace(kind: ResourceKind, options: ListOptions, namespace: string | undefined): void {

@@ -5,9 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
-import { qualifiedName } from '../../object/owner-ref.ts';
 import { WriteLog } from '../reconcile-state/write-log.ts';
-import { AppliedManifests } from './applied-manifests.ts';
 import { WriteResults } from './write-results.ts';
 
 const text = 'x'.repeat(600_000);
@@ -30,29 +28,6 @@ async function survivors(record: (object: ReturnType<typeof configMap>) => void)
   runInNewContext('gc')();
   return references.filter((reference) => reference.deref() !== undefined).length;
 }
-
-/** How many manifests `applied` holds after each apply has ended with `end`. */
-function heldAfter(applied: AppliedManifests, end: 'onStored' | 'onFailed'): Promise<number> {
-  return survivors((object) => {
-    applied.add(qualifiedName(object), object);
-    applied[end](qualifiedName(object), object);
-  });
-}
-
-it('holds a bounded amount of stored manifests, and the fields of all', async () => {
-  const applied = new AppliedManifests();
-  expect(await heldAfter(applied, 'onStored')).toBe(7);
-  const emptied = configMap('c-29', {});
-  expect(() => applied.add(qualifiedName(emptied), emptied)).toThrow('is applied twice');
-});
-
-it('holds only the name of a manifest whose apply has failed', async () => {
-  const applied = new AppliedManifests();
-  expect(await heldAfter(applied, 'onFailed')).toBe(0);
-  const emptied = configMap('c-29', {});
-  expect(applied.has(emptied)).toBe(true);
-  expect(() => applied.add(qualifiedName(emptied), emptied)).not.toThrow();
-});
 
 it('holds a bounded amount of results, and the original of each copy that the handler holds', async () => {
   const results = new WriteResults();

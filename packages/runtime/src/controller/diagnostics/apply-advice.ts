@@ -1,6 +1,5 @@
 /** What the author or the user should learn from a successful apply of a child. It changes nothing, and never fails the apply. */
 import type { BoundedMap } from '../../bounded-map.ts';
-import type { SharedInformers } from '../../cache/shared-informers.ts';
 import type { KubeClient } from '../../client/kube-client.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { parseLabelSelector } from '../../object/label-selector.ts';
@@ -13,13 +12,11 @@ import type { ControllerSpec } from '../contract/controller-spec.ts';
 import { inventoryPrefix } from '../ownership/inventory.ts';
 import type { ReconcileFacts } from '../reconcile-state/reconcile-facts.ts';
 import type { Advice } from './advice.ts';
-import { cronJobNameProblem } from './cron-job-name.ts';
 import { mayDelete } from './delete-permission.ts';
 
 export interface ApplyAdvicePorts {
   readonly spec: ControllerSpec;
   readonly client: Pick<KubeClient, 'create'>;
-  readonly informers: Pick<SharedInformers, 'locate' | 'all'>;
   readonly advice: Advice;
   /** By child, the `specIdOf` the owner that has pruned it. */
   readonly pruned: BoundedMap<string | undefined>;
@@ -49,7 +46,6 @@ interface Templated {
 export async function adviseOnChild(ports: ApplyAdvicePorts, reconcile: Reconcile, child: AppliedChild): Promise<void> {
   warnIfPruned(ports, reconcile, child);
   warnOfCopiedInventory(ports, child);
-  warnOfCronJobName(ports, reconcile, child);
   if (child.takeover !== undefined) await reportTakeover(reconcile, child);
   const missed = missedSelectors(ports.spec, child);
   if (missed.length > 0) await reportUnwatched(ports, reconcile, child, missed);
@@ -89,16 +85,6 @@ function warnOfCopiedInventory({ advice }: ApplyAdvicePorts, { desired }: Applie
     `Object.fromEntries(Object.entries(ctx.annotations).filter(([key]) => !key.startsWith('${inventoryPrefix}'))); ` +
     'that changes the template once more';
   advice.give('K8SOP_COPIED_INVENTORY', message, desired);
-}
-
-/** Both objects exist already, so the apply has passed. */
-function warnOfCronJobName(
-  { informers, advice }: ApplyAdvicePorts,
-  { owner }: Reconcile,
-  { desired }: AppliedChild,
-): void {
-  const problem = cronJobNameProblem(informers, owner, desired);
-  if (problem !== undefined) advice.give('K8SOP_CRONJOB_NAME', problem, { apiVersion: 'batch/v1', kind: 'CronJob' });
 }
 
 async function reportTakeover({ ctx, owner }: Reconcile, { object, takeover }: AppliedChild): Promise<void> {

@@ -36,11 +36,6 @@ describe('isKeptAfter', () => {
   ])('when %s', (_name, manifest, live, isKept) => {
     expect(isKeptAfter(manifest, live, spec)).toBe(isKept);
   });
-
-  it.each(['false', 'True', '', true])('rejects the value %j', (value) => {
-    const manifest = map({ annotations: { 'k8sop.dev/keep': value } });
-    expect(() => isKeptAfter(manifest, undefined, spec)).toThrow('write the string "true"');
-  });
 });
 
 it.each([

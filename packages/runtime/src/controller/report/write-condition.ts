@@ -20,12 +20,19 @@ export interface WriteConditionPorts {
   readonly clock: Clock;
 }
 
+interface WriteConditionOptions {
+  readonly signal: AbortSignal;
+  readonly fence: Leadership;
+  /** Whether the condition gets an `observedGeneration`. @default true */
+  readonly observesGeneration?: boolean;
+}
+
 /** The write has the resourceVersion of `object` as its precondition. */
 export async function writeCondition(
   { spec, client, writer, clock }: WriteConditionPorts,
   object: KubeObject,
   condition: ConditionInput,
-  { signal, fence }: { readonly signal: AbortSignal; readonly fence: Leadership },
+  { signal, fence, observesGeneration = true }: WriteConditionOptions,
 ): Promise<void> {
   const { kind, name: controller, fieldManager } = spec;
   const status = new StatusWriter({
@@ -34,6 +41,7 @@ export async function writeCondition(
     kind,
     object,
     demandsVersion: true,
+    observesGeneration,
     exists: async () => (await client.get(kind, keyOf(object), { signal }))?.metadata.uid === object.metadata.uid,
     fieldManager,
     write: { controller, runOf: keyTextOf(object), fieldManager, signal, fence },

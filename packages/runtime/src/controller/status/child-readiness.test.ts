@@ -116,7 +116,7 @@ it.each([
   [builtIn('v1', 'Pod', { status: { phase: 'Failed' } }), 'False PodFailed Pod x has failed'],
   [
     builtIn('v1', 'Pod', { spec: { restartPolicy: 'Never' }, status: { phase: 'Succeeded' } }),
-    'True ChildrenReady Pod x is complete',
+    'True Complete Pod x is complete',
   ],
   [builtIn('v1', 'Pod', { status: { phase: 'Succeeded' } }), 'False Pending Pod x has no Ready condition yet'],
   [

@@ -2,6 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import {
+  appliesUndeclaredChild,
   type ContextCall,
   missingChildrenWarnings,
   missingDeclarationFor,
@@ -12,8 +13,9 @@ import { configAbove } from './config-above.ts';
 import { type ModuleCalls, moduleCalls } from './module-calls.ts';
 
 /**
- * The calls of `ctx` get only warnings, because types cannot prove that they run.
- * @throws RuntimeError `OPTION_INVALID` for a discarded call, such as `operator.namespaces('a');`
+ * Most calls of `ctx` get only warnings, because types cannot prove that they run, and a test fails if they do.
+ * @throws RuntimeError `OPTION_INVALID` for a discarded call, such as `operator.namespaces('a');`, and for an undeclared child of a
+ * controller that declares no writes, which would first fail in the cluster
  */
 export function forbiddenCallWarnings(file: string, operator: object): readonly string[] {
   const found = callsIn(file);
@@ -30,7 +32,9 @@ export function forbiddenCallWarnings(file: string, operator: object): readonly 
   if (lines.length === 0) return [];
   const problem = "the operator's declarations do not allow these calls, so they fail if they run";
   const exemption = 'If a call never runs in this installation, write ctx.apply<KubeObject>(…), or its kind as AnyKind';
-  return [[problem, ...lines, exemption].join('\n  ')];
+  const message = [problem, ...lines, exemption].join('\n  ');
+  if (calls.some((call) => appliesUndeclaredChild(operator, call))) throw new RuntimeError('OPTION_INVALID', message);
+  return [message];
 }
 
 /** Undefined if the project has no TypeScript, or no configuration that includes the module. */

@@ -1,0 +1,193 @@
+/**
+ * The rules by which `ctx.apply` differs from a plain apply, in the order in which a manifest meets them.
+ *
+ * k8sop rejects a call that the API server would accept in only two cases, and each check names its own:
+ *
+ * - Code: the code alone decides. That line fails each time it runs, whatever the spec, the cluster and the timing.
+ * - Harm: going on would do harm that a retry cannot undo. It would lose data, take someone else's object, run finished work again, or
+ *   grant more than the manifest shows.
+ *
+ * In each other case, a rule gives the one right result. docs/reference/context.md has the table for authors.
+ *
+ * The rules that need the existing object of each attempt are elsewhere: whose object it is (`apply-precheck.ts`), the replicas of a workload
+ * (`write/kept-replicas.ts`), and the values of a Secret (`write/erased-data.ts`, `write/overwritten-data.ts`). `child-plan.ts` decides
+ * where a child may be.
+ */
+import { assertNoEmptyNames, assertNoSpreadIn } from '@k8sop/builders/internal';
+import type { SharedInformers } from '../../cache/shared-informers.ts';
+import { RuntimeError } from '../../errors.ts';
+import { assertFieldsAwaited } from '../../object/assert-awaited.ts';
+import type { KubeObject } from '../../object/kube-object.ts';
+import { keyOf, keyTextOf } from '../../object/object-key.ts';
+import { keepAnnotation, refersToKind } from '../../object/owner-ref.ts';
+import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
+import type { ConsistentWriter } from '../../write/consistent-writer.ts';
+import type { WriteOptions } from '../../write/object-writer.ts';
+import {
+  type ControllerSpec,
+  declaresGroups,
+  declaresWrites,
+  mayApplyInGroups,
+  mayApplyUndeclared,
+} from '../contract/controller-spec.ts';
+import { includesKind, isKindsIn, type KindsIn } from '../contract/kinds-in.ts';
+import type { Advice } from '../diagnostics/advice.ts';
+import { canReference } from '../ownership/child-ownership.ts';
+import { cronJobNameProblem } from './cron-job-name.ts';
+import { enforceEgress } from './enforce-egress.ts';
+import { withGrantLists, withoutAggregatedRules } from './grant-lists.ts';
+import type { SecretKeys } from './secret-keys.ts';
+import type { SharedNames } from './shared-names.ts';
+import { withoutStringData } from './string-data.ts';
+import { assertManifest } from './user-references.ts';
+
+/** What the rules know of the controller, and of the earlier calls of the reconcile. */
+export interface RuleScope {
+  readonly spec: ControllerSpec;
+  readonly informers: Pick<SharedInformers, 'locate' | 'all'>;
+  readonly writer: Pick<ConsistentWriter, 'jsonPatch'>;
+  readonly advice: Advice;
+  readonly owner: KubeObject;
+  readonly write: WriteOptions;
+  readonly pruned: readonly (ResourceKind | KindsIn)[];
+  readonly names: SharedNames;
+  readonly secretKeys: SecretKeys;
+}
+
+/** A manifest whose kind and namespace are known. */
+export interface PlacedManifest {
+  readonly kind: ResourceKind;
+  readonly desired: KubeObject;
+  /** `related`: the reconciled object, or one of its owners, which cannot be its child. `unowned`: the call has `{ owned: false }`. */
+  readonly role: 'child' | 'related' | 'unowned';
+}
+
+type GivenCheck = (manifest: KubeObject, given: { readonly spec: ControllerSpec; readonly isBuilt: boolean }) => void;
+type Rewrite = (desired: KubeObject, role: PlacedManifest['role']) => KubeObject;
+type Check = (manifest: PlacedManifest, scope: RuleScope) => void;
+/** It returns a promise if it writes the object again. */
+type StoredRule = (manifest: PlacedManifest, stored: KubeObject, scope: RuleScope) => Promise<KubeObject> | void;
+
+/** For the manifest as it is given, before its kind is known. `isBuilt`: a builder has validated it. */
+export const checksOfGiven: readonly GivenCheck[] = [
+  // Code: a promise would be sent as `{}`.
+  (manifest) => assertFieldsAwaited(manifest, 'ctx.apply()'),
+  // Harm: a user's name or namespace could lead the request to someone else's object.
+  (manifest, { spec }) => declaresGroups(spec) && assertManifest(manifest),
+  // Code: a spread builder has no fields.
+  (manifest, { isBuilt }) => isBuilt || assertNoSpreadIn(manifest),
+  // Harm: empty `resourceNames` grant every object.
+  (manifest) => assertNoEmptyNames(manifest, manifest),
+];
+
+export const rewrites: readonly Rewrite[] = [
+  (desired) => withoutStringData(desired, desired, undefined),
+  withoutAggregatedRules,
+  (desired, role) => (role === 'child' ? withGrantLists(desired) : desired),
+  withoutFalseKeep,
+];
+
+export const checksBeforeSend: readonly Check[] = [
+  // Code. The declarations also limit what a user's manifest can reach.
+  assertDeclared,
+  // Code: the prune would delete the child in each reconcile.
+  assertNotPruned,
+  // Harm: it would take someone else's object.
+  assertNoOwnerInKindsIn,
+  // Harm: the child that the author wants to keep would be deleted.
+  assertKeepValue,
+  // Harm: a Service would send its traffic to the pods of another workload, whose selector is immutable.
+  assertNoSharedName,
+  // Harm: Kubernetes would delete finished Jobs, which then run again.
+  assertNoCronJobName,
+  // Harm: the value may have no other copy.
+  assertKeepsSecretKeys,
+];
+
+export const rulesOfStored: readonly StoredRule[] = [
+  // Harm, if someone has set `policyTypes`: the policy would allow more than its manifest shows.
+  ({ kind, desired }, stored, { writer, write }) => enforceEgress(writer, { kind, desired, stored }, write),
+  warnOfCronJobName,
+];
+
+/** Applying the value would overwrite a "true" that someone else has set. */
+function withoutFalseKeep(desired: KubeObject): KubeObject {
+  if (desired.metadata.annotations?.[keepAnnotation] !== 'false') return desired;
+  const { annotations: { [keepAnnotation]: _, ...annotations } = {}, ...metadata } = desired.metadata;
+  return { ...desired, metadata: Object.keys(annotations).length === 0 ? metadata : { ...metadata, annotations } };
+}
+
+function assertDeclared({ kind, role }: PlacedManifest, { spec }: RuleScope): void {
+  if (isSameKind(spec.kind, kind) || declaresWrites(spec, kind)) return;
+  if (role === 'child' && mayApplyUndeclared(spec, kind)) return;
+  const fix = `add .owns(${kind.kind}), or .uses(${kind.kind}, ['get', 'create', 'patch']) to leave it unwatched`;
+  reject(`the operator has not declared the kind ${kind.kind}; ${fix}`);
+}
+
+/** It throws whatever the prune has deleted, so that the first test shows the wrong order. */
+function assertNotPruned({ desired, role }: PlacedManifest, { pruned }: RuleScope): void {
+  const covers = (one: ResourceKind | KindsIn): boolean =>
+    isKindsIn(one) ? includesKind([one], desired) : refersToKind(one, desired);
+  if (role !== 'child' || !pruned.some(covers)) return;
+  const problem = `${desired.kind} ${desired.metadata.name} is applied after a ctx.prune of its kind`;
+  reject(`${problem}; call ctx.prune after the last apply`);
+}
+
+/**
+ * An owner of the reconciled object is applied without the checks for children. With `kindsIn`, a user writes both the manifest and the
+ * `ownerReferences` of the custom resource, and could name any object as an owner to skip those checks.
+ */
+function assertNoOwnerInKindsIn({ desired, role }: PlacedManifest, { spec, owner }: RuleScope): void {
+  if (role !== 'related' || refersToKind(desired, owner)) return;
+  const isInOwnerScope = canReference(owner, desired.metadata.namespace);
+  if (!(isInOwnerScope ? includesKind(spec.ownedGroups, desired) : mayApplyInGroups(spec, desired))) return;
+  const problem = `${desired.kind} ${keyTextOf(desired)} owns this ${owner.kind}, so it cannot also be its child`;
+  reject(`${problem}; omit it, or apply it with { owned: false }`);
+}
+
+function assertKeepValue({ desired, role }: PlacedManifest): void {
+  const value = desired.metadata.annotations?.[keepAnnotation];
+  if (role !== 'child' || value === undefined || value === 'true') return;
+  const problem = `the annotation ${keepAnnotation} of ${desired.kind} ${keyTextOf(desired)} is ${JSON.stringify(value)}`;
+  reject(`${problem}; write the string "true" or "false"`);
+}
+
+function assertNoSharedName(manifest: PlacedManifest, scope: RuleScope): void {
+  const problem = isKnownAbsent(manifest, scope) ? scope.names.problemWith(manifest.desired) : undefined;
+  if (problem !== undefined) reject(problem);
+}
+
+function assertNoCronJobName(manifest: PlacedManifest, scope: RuleScope): void {
+  const { desired, role } = manifest;
+  if (role !== 'child' && desired.kind !== 'CronJob') return;
+  const problem = cronJobNameProblem(scope.informers, scope.owner, desired);
+  if (problem !== undefined && isKnownAbsent(manifest, scope)) reject(problem);
+}
+
+function assertKeepsSecretKeys({ desired }: PlacedManifest, { secretKeys }: RuleScope): void {
+  const omitted = secretKeys.omittedBy(desired);
+  if (omitted.length === 0) return;
+  const problem = `Secret ${keyTextOf(desired)} is applied again without ${omitted.join(', ')}, which this reconcile has applied`;
+  reject(`${problem}; set all keys in one apply, or add one with ctx.patch`);
+}
+
+/** Both objects exist already, so the apply has passed. */
+function warnOfCronJobName(
+  { role }: PlacedManifest,
+  stored: KubeObject,
+  { informers, owner, advice }: RuleScope,
+): void {
+  const problem = role === 'child' ? cronJobNameProblem(informers, owner, stored) : undefined;
+  if (problem !== undefined) advice.give('K8SOP_CRONJOB_NAME', problem, { apiVersion: 'batch/v1', kind: 'CronJob' });
+}
+
+/** A collision of names stops only a creation. An object that exists must still get its updates, so it gets a warning. */
+function isKnownAbsent({ kind, desired }: PlacedManifest, { informers }: RuleScope): boolean {
+  const key = keyOf(desired);
+  const informer = informers.locate(kind, key);
+  return informer?.hasSynced === true && informer.get(key) === undefined;
+}
+
+function reject(message: string): never {
+  throw new RuntimeError('OPTION_INVALID', `ctx.apply(): ${message}`);
+}
