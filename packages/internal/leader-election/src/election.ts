@@ -3,13 +3,24 @@
  */
 
 import type { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
-import type { Clock, HealthCheck, KubeClient, LeadershipGate, Logger, Metrics, ReplicatedState } from '@k8sop/runtime';
+import type {
+  Clock,
+  ClusterAuth,
+  HealthCheck,
+  KubeClient,
+  LeadershipGate,
+  Logger,
+  Metrics,
+  ReplicatedState,
+} from '@k8sop/runtime';
 
 /** What an election may use while it is open. */
 export interface ElectionPorts {
   readonly clock: Clock;
   /** For the election's own objects. It shares no connections with reconciles, is not fenced, and is open until the election is disposed. */
   readonly client: KubeClient;
+  /** The credentials of `client`, for requests from another thread. Without them, a Lease expires while the event loop is blocked. */
+  readonly auth?: ClusterAuth;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }

@@ -125,6 +125,7 @@ export async function runControllers(
     await using election = await asElection(by ?? openGate).open({
       ...shared,
       client: electionClient,
+      auth: electionAuth,
       clock,
     });
     const all = { ...settings, webhooks: settings.webhooks ?? (served && closedWithLastReplica(served, election)) };

@@ -132,6 +132,24 @@ describe('an election by a Lease object', () => {
     await b.stop();
   });
 
+  it('keeps leading if another write, as of its renewal thread, overtakes each patch of one attempt', async () => {
+    const scene = new Scene();
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(0);
+    const leadership = a.election.gate.current;
+    const { jsonPatch } = { ...scene.api.client };
+    const overtaken = vi.spyOn(scene.api.client, 'jsonPatch').mockImplementation((...request) => {
+      scene.api.edit({});
+      return jsonPatch(...request);
+    });
+    await scene.clock.advanceAsync(2_000);
+    expect(overtaken).toHaveBeenCalledTimes(3);
+    overtaken.mockRestore();
+    await scene.clock.advanceAsync(60_000);
+    expect(a.election.gate.current).toBe(leadership);
+    await a.stop();
+  });
+
   it('fails over immediately when the holder releases the Lease', async () => {
     const scene = new Scene();
     const a = await scene.candidate();

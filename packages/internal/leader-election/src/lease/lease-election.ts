@@ -14,12 +14,13 @@ import {
   RuntimeError,
   sleep,
 } from '@k8sop/runtime';
-import { parseDuration } from '@k8sop/runtime/internal';
+import { parseDuration, systemClock } from '@k8sop/runtime/internal';
 import { isDnsSubdomain } from '@k8sop/builders/internal/syntax';
 import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
 import { readPodEnvironment } from '../env.ts';
 import { type GrantedLease, LeaseGate } from '../lease-gate.ts';
-import { defaultLeaseSeconds, type HeldLease, LeaseRecord, type LeaseRecordOptions } from './lease-record.ts';
+import { defaultLeaseSeconds, type HeldLease, LeaseRecord, type LeaseTarget } from './lease-record.ts';
+import { RenewalThread } from './renewal-thread.ts';
 import { isServerUnavailable } from '../within-limit.ts';
 
 /** Between two attempts while the API server is unreachable. Watches reconnect at the same interval. */
@@ -33,7 +34,13 @@ interface Choices {
   readonly leaseSeconds?: number;
 }
 
-/** Leader election through a `Lease` object. Immutable: each call returns a new election. */
+/**
+ * Leader election through a `Lease` object. Immutable: each call returns a new election.
+ *
+ * @remarks
+ * Once a handler has blocked the event loop for several seconds, as `execFileSync` can, a thread renews the Lease during each later block, for
+ * at most 60 s. The first such block can let the Lease expire, so that the running reconciles begin again.
+ */
 export class LeaseElection implements Election {
   /** `k8sop-manifests check` reports the discarded calls of a class with this mark. Never present at run time. */
   declare protected readonly '~immutable': true;
@@ -106,11 +113,13 @@ export class LeaseElection implements Election {
   }
 }
 
-class OpenLeaseElection implements OpenElection {
+export class OpenLeaseElection implements OpenElection {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #gate: LeaseGate;
   readonly #record: LeaseRecord;
+  /** Absent with an injected clock, which a thread cannot follow. */
+  readonly #thread: RenewalThread | undefined;
   readonly #leaseMs: number;
   readonly #renewEveryMs: number;
   readonly #stop = new AbortController();
@@ -129,15 +138,14 @@ class OpenLeaseElection implements OpenElection {
   /** Notifies a leadership transfer that the work has stopped. */
   #workStopped: () => void = () => {};
 
-  constructor(
-    { clock, client, logger }: ElectionPorts,
-    target: Pick<LeaseRecordOptions, 'name' | 'namespace' | 'identity' | 'leaseSeconds'>,
-  ) {
+  constructor({ clock, client, auth, logger }: ElectionPorts, target: LeaseTarget, maxBlockMs = 60_000) {
     this.#clock = clock;
     this.#logger = logger;
     this.#leaseMs = target.leaseSeconds * 1_000;
     this.#renewEveryMs = (this.#leaseMs * 2) / 15;
     this.#record = new LeaseRecord({ ...target, client, clock });
+    if (auth !== undefined && clock === systemClock)
+      this.#thread = new RenewalThread({ ...target, auth, logger, maxBlockMs });
     this.#gate = new LeaseGate({
       clock,
       takeoverGraceMs: 0,
@@ -163,6 +171,7 @@ class OpenLeaseElection implements OpenElection {
   async run(): Promise<void> {
     while (!this.#stop.signal.aborted) {
       const startedMs = this.#clock.nowMs();
+      this.#thread?.beginRound(this.#renewEveryMs);
       await this.#enqueue(() => this.#attempt());
       if (this.#held === undefined) void this.#watchRelease();
       const wake = new AbortController();
@@ -181,7 +190,7 @@ class OpenLeaseElection implements OpenElection {
     this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process is shutting down'));
     this.#released ??= this.#enqueue(async () => {
       this.#gate.revoke('the process is shutting down');
-      await this.#release(stopped);
+      await Promise.all([this.#release(stopped), this.#thread?.[Symbol.asyncDispose]()]);
     });
     return this.#released;
   }
@@ -199,6 +208,7 @@ class OpenLeaseElection implements OpenElection {
     const stopped = new AbortController();
     this.#workStopped = () => stopped.abort();
     this.#gate.revoke('leadership transfer');
+    this.#stopRenewing();
     await this.#sleep(this.#held.validUntilMs - this.#clock.nowMs(), stopped.signal);
     if (this.#stop.signal.aborted) return; // closing releases it
     const released = await this.#release(stopped.signal.aborted);
@@ -207,6 +217,7 @@ class OpenLeaseElection implements OpenElection {
 
   /** @param stopped whether no write of this leadership can still reach the API server. */
   async #release(stopped: boolean): Promise<boolean> {
+    this.#stopRenewing();
     const held = this.#held;
     if (held === undefined) return false;
     this.#held = undefined;
@@ -229,6 +240,13 @@ class OpenLeaseElection implements OpenElection {
         await sleep(this.#clock, retryEveryMs, new AbortController()); // also during shutdown
       }
     }
+  }
+
+  /** Keeps the time that the thread has gained. */
+  #stopRenewing(): void {
+    const held = this.#held;
+    this.#held = held && { ...held, validUntilMs: this.#clock.nowMs() + this.#remainingMs(held.uid, held.term) };
+    this.#thread?.letExpire();
   }
 
   /** Lets a standby acquire a released Lease immediately. If the watch fails, the next attempt finds the release. */
@@ -266,6 +284,7 @@ class OpenLeaseElection implements OpenElection {
     const same = before?.uid === held.uid && before.term === held.term;
     if (before !== undefined && !same) this.#gate.revoke('the Lease was recreated');
     this.#held = held;
+    this.#thread?.hold(held, () => held.validUntilMs - this.#clock.nowMs());
     this.#loggedHolder = undefined;
     if (!same) this.#logger.info('lease: held', { term: held.term });
     const { uid, term } = held;
@@ -277,6 +296,7 @@ class OpenLeaseElection implements OpenElection {
     const { holder } = this.#record;
     if (this.#held !== undefined) {
       this.#held = undefined;
+      this.#thread?.letExpire();
       this.#gate.revoke('another replica holds the Lease');
       this.#logger.warn('lease: lost to another replica', { holder });
     } else if (holder !== this.#loggedHolder) this.#logger.info('lease: another replica holds it', { holder });
@@ -285,7 +305,8 @@ class OpenLeaseElection implements OpenElection {
 
   #remainingMs(uid: string, term: number): number {
     const held = this.#held;
-    return held?.uid === uid && held.term === term ? held.validUntilMs - this.#clock.nowMs() : 0;
+    if (held?.uid !== uid || held.term !== term) return 0;
+    return Math.max(held.validUntilMs - this.#clock.nowMs(), this.#thread?.remainingMs() ?? 0);
   }
 
   /** A successful renewal proves that no other replica has acquired the Lease. */

@@ -52,6 +52,8 @@ export interface LeaseRecordOptions {
   readonly leaseSeconds: number;
 }
 
+export type LeaseTarget = Pick<LeaseRecordOptions, 'name' | 'namespace' | 'identity' | 'leaseSeconds'>;
+
 /** One call at a time. Methods throw as the client does. */
 export class LeaseRecord {
   readonly #options: LeaseRecordOptions;
@@ -86,7 +88,10 @@ export class LeaseRecord {
   async attempt(): Promise<HeldLease | undefined> {
     const renewed = this.#written && (await this.#hold(this.#written, {}));
     // A write whose response was lost looks like another candidate's change, until the Lease is read again.
-    return renewed ?? (await this.#readAndHold()) ?? (await this.#readAndHold());
+    const held = renewed ?? (await this.#readAndHold()) ?? (await this.#readAndHold());
+    // The renewal thread can write between each read and its patch. That is no loss of the Lease.
+    if (held === undefined && this.#written !== undefined) throw new Error('other writes overtook each renewal');
+    return held;
   }
 
   /** Gives the Lease up, so that others need not wait. False: it is not ours, and stays unchanged. */

@@ -1,0 +1,114 @@
+/** An API server, a leader in another process that reaches it through a proxy, and a standby in this process. */
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
+import { type ApiServer, startApiServer } from '@k8sop/apiserver';
+import { HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
+import { noMetrics, silentLogger, systemClock } from '@k8sop/runtime/internal';
+import { expect, onTestFinished } from 'vitest';
+import { TcpProxy } from '../../../../runtime/test/tcp-proxy.ts';
+import { LeaseElection } from '../../src/lease/lease-election.ts';
+import { leases } from '../../src/lease/lease-record.ts';
+
+export const replicaFile = join(import.meta.dirname, '../fixtures/blocking-replica.ts');
+const leaseSeconds = 6;
+/** Longer than two intervals between renewals. */
+const lateMs = 2_000;
+export const beyondLeaseMs = 8_000;
+export const patiently = { timeout: 40_000 };
+
+export async function temporaryFolder(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'k8sop-lease-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  return folder;
+}
+
+export class BlockingScene {
+  readonly api: ApiServer;
+  readonly proxy: TcpProxy;
+  readonly leader: ChildProcessByStdio<Writable, Readable, null>;
+  /** What the leader has printed. */
+  readonly events: string[] = [];
+  /** The terms in which the standby has led. */
+  readonly standbyTerms: number[] = [];
+  readonly #client: HttpKubeClient;
+
+  private constructor(api: ApiServer, proxy: TcpProxy, client: HttpKubeClient, leader: BlockingScene['leader']) {
+    this.#client = client;
+    this.api = api;
+    this.proxy = proxy;
+    this.leader = leader;
+    createInterface({ input: leader.stdout }).on('line', (line) => this.events.push(line));
+  }
+
+  /** Resolves once the leader leads. All ends with the test. */
+  static async start({ file = replicaFile, maxBlockMs = 60_000 } = {}): Promise<BlockingScene> {
+    const [api, proxy, folder] = await Promise.all([startApiServer(), TcpProxy.tunnel(), temporaryFolder()]);
+    onTestFinished(async () => void (await Promise.all([api, proxy].map((one) => one[Symbol.asyncDispose]()))));
+    const [direct, proxied] = [join(folder, 'direct'), join(folder, 'proxied')];
+    await writeFile(direct, api.kubeconfig());
+    await writeFile(proxied, api.kubeconfig().replace(/^( *)server: .*$/m, `$&\n$1proxy-url: ${proxy.url}`));
+    const args = ['--conditions=@k8sop/source', file, proxied, String(leaseSeconds), String(maxBlockMs)];
+    const leader = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const exited = once(leader, 'exit');
+    onTestFinished(async () => {
+      leader.kill('SIGKILL');
+      await exited;
+    });
+    const client = new HttpKubeClient({ auth: await openClusterAuth({ kubeconfig: direct }) });
+    const scene = new BlockingScene(api, proxy, client, leader);
+    await scene.printed('leads in term 1');
+    await scene.#startStandby();
+    return scene;
+  }
+
+  /** The leader has blocked once, so its thread runs. */
+  static async withThread(options?: Parameters<typeof BlockingScene.start>[0]): Promise<BlockingScene> {
+    const scene = await BlockingScene.start(options);
+    scene.send(lateMs);
+    await scene.printed('thread runs');
+    await scene.renewed();
+    scene.events.length = 0;
+    return scene;
+  }
+
+  /** The leader runs the commands in one turn of its event loop. */
+  send(...commands: readonly (number | 'write' | 'check' | 'freeze' | 'transfer')[]): void {
+    this.leader.stdin.write(`${commands.join(' ')}\n`);
+  }
+
+  async printed(event: string): Promise<void> {
+    await expect.poll(() => this.events, patiently).toContain(event);
+  }
+
+  async renewed(): Promise<void> {
+    const count = (): number => this.api.trace.requests({ verb: 'patch', name: 'op', code: 200 }).length;
+    await expect.poll(count, patiently).toBeGreaterThan(count() + 1);
+  }
+
+  async standbyLeads(): Promise<void> {
+    await expect.poll(() => this.standbyTerms, patiently).toEqual([2]);
+  }
+
+  async giveLeaseTo(holderIdentity: string): Promise<void> {
+    const key = { namespace: 'default', name: 'op' };
+    await this.#client.mergePatch(leases, key, { spec: { holderIdentity } }, { signal: new AbortController().signal });
+  }
+
+  async #startStandby(): Promise<void> {
+    const client = this.#client;
+    const ports = { clock: systemClock, client, logger: silentLogger, metrics: noMetrics };
+    const election = await new LeaseElection('op').namespace('default').duration(`${leaseSeconds}s`).open(ports);
+    const stop = new AbortController();
+    const running = election.gate.run(async ({ term }) => void this.standbyTerms.push(term), stop);
+    onTestFinished(async () => {
+      stop.abort();
+      await running;
+      await client[Symbol.asyncDispose]();
+    });
+  }
+}
