@@ -1,5 +1,5 @@
 /**
- * The state of one conversion from TypeBox to a structural schema: where we are, what went wrong, which names are known.
+ * The interface through which the converters of single keywords, from TypeBox to a structural schema, recurse and report problems.
  *
  * A converter never throws: it reports a problem and returns {@link unknownSchema}, so that one run finds every problem.
  */
@@ -22,12 +22,4 @@ export interface Conversion {
 /** Accepts anything: the stand-in for a rejected schema, so that later checks do not report it again. */
 export function unknownSchema(): StructuralSchema {
   return { 'x-kubernetes-preserve-unknown-fields': true };
-}
-
-/** Adds only the members that are set, which is what `exactOptionalPropertyTypes` asks for. */
-export function assignSet<T extends object>(target: T, source: { readonly [K in keyof T]?: T[K] | undefined }): T {
-  for (const [key, value] of Object.entries(source)) {
-    if (value !== undefined) Object.assign(target, { [key]: value });
-  }
-  return target;
 }

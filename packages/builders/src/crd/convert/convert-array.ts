@@ -1,6 +1,7 @@
 /** Arrays, sets and tuples. */
 import { sameJson } from '../../syntax/same-json.ts';
-import { assignSet, type Conversion } from './conversion.ts';
+import { assignSet } from '../assign-set.ts';
+import type { Conversion } from './conversion.ts';
 import type { JsonSchema } from '../schema/schema-marks.ts';
 import { sizeLimit } from './size-limit.ts';
 import type { StructuralSchema } from '../schema/structural-schema.ts';

@@ -1,6 +1,7 @@
 /** Objects with fixed properties, and maps from any key to one type. */
 import { ownField, setField } from '../../own-field.ts';
-import { assignSet, type Conversion } from './conversion.ts';
+import { assignSet } from '../assign-set.ts';
+import type { Conversion } from './conversion.ts';
 import { isJsonSchema, isOptional, type JsonSchema } from '../schema/schema-marks.ts';
 import { re2Problem } from './re2-pattern.ts';
 import { sizeLimit } from './size-limit.ts';

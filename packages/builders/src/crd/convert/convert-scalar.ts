@@ -1,5 +1,6 @@
 /** Strings and numbers: patterns, formats and ranges. */
-import { assignSet, type Conversion } from './conversion.ts';
+import { assignSet } from '../assign-set.ts';
+import type { Conversion } from './conversion.ts';
 import { re2Problem } from './re2-pattern.ts';
 import type { JsonSchema } from '../schema/schema-marks.ts';
 import { showValue, textOf } from '../show-value.ts';

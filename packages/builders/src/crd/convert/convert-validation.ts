@@ -3,7 +3,8 @@
  *
  * A member may repeat the type it restricts, because JSON Schema needs it there; another type is a problem.
  */
-import { assignSet, type Conversion } from './conversion.ts';
+import { assignSet } from '../assign-set.ts';
+import type { Conversion } from './conversion.ts';
 import { lowerBound, patternOf, stepOf, upperBound } from './convert-scalar.ts';
 import { documentationKeywords, strippedKeywords } from './keyword.ts';
 import { isJsonSchema, type JsonSchema, listedValues } from '../schema/schema-marks.ts';
