@@ -1,5 +1,6 @@
 /** Finds the values of a YAML document that reading it loses: those of duplicate and merged keys, and the last digits of large integers. */
 import type * as Yaml from 'yaml';
+import { sameJson } from '../syntax/same-json.ts';
 import type { YamlLibrary } from './yaml-library.ts';
 import { problemAt, type YamlProblem } from './yaml-problem.ts';
 
@@ -20,20 +21,26 @@ export function duplicateKeys({ isScalar, visit }: YamlLibrary, document: Yaml.D
   return found;
 }
 
-/** The first key that a later `<<` of its map sets too. kubectl lets the merge win, and the parser the key. Expand the aliases first. */
+/**
+ * The first key that a later `<<` of its map sets to another value. kubectl lets the merge win, and the parser the key. Expand the
+ * aliases first.
+ */
 export function keyBeforeMerge(yaml: YamlLibrary, document: Yaml.Document): YamlProblem | undefined {
   let found: YamlProblem | undefined;
   yaml.visit(document, {
     Map(_, { items }) {
-      const earlier = new Set<unknown>();
-      for (const pair of items) {
-        const keys = keysOf(yaml, pair);
-        if (isMerge(yaml, pair) && keys.some((key) => earlier.has(key)))
-          found ??= problemAt(
-            pair.key as Yaml.Node,
-            'this << sets a key that the lines above it have set, and YAML readers disagree on which value wins; write one << at the top of its map, such as <<: [*a, *b]',
-          );
-        for (const key of keys) earlier.add(key);
+      const lastMerge = items.findLastIndex((pair) => isMerge(yaml, pair));
+      if (lastMerge < 1) return;
+      const earlier = new Map<string, unknown>();
+      for (const pair of items.slice(0, lastMerge + 1)) {
+        for (const [key, value] of entriesOf(yaml, document, pair)) {
+          if (isMerge(yaml, pair) && earlier.has(key) && !sameJson(earlier.get(key), value))
+            found ??= problemAt(
+              pair.key as Yaml.Node,
+              'this << sets a key that the lines above it have set, and YAML readers disagree on which value wins; write one << at the top of its map, such as <<: [*a, *b]',
+            );
+          earlier.set(key, value);
+        }
       }
     },
   });
@@ -44,12 +51,11 @@ function isMerge({ isScalar }: YamlLibrary, { key }: Yaml.Pair): boolean {
   return isScalar(key) && key.type === 'PLAIN' && key.source === '<<';
 }
 
-/** The keys that a pair, a map, or a list of maps sets. */
-function keysOf(yaml: YamlLibrary, node: unknown): readonly unknown[] {
-  if (yaml.isCollection(node)) return node.items.flatMap((item) => keysOf(yaml, item));
-  if (!yaml.isPair(node)) return [];
-  if (isMerge(yaml, node)) return keysOf(yaml, node.value);
-  return yaml.isScalar(node.key) ? [node.key.value] : [];
+/** The keys and values that one pair sets. */
+function entriesOf(yaml: YamlLibrary, document: Yaml.Document, pair: Yaml.Pair): [string, unknown][] {
+  const map = new yaml.YAMLMap(document.schema);
+  map.items = [pair];
+  return Object.entries(map.toJS(document) as object);
 }
 
 /** The integers that JavaScript prints with other digits. */

@@ -3,4 +3,7 @@ import type * as Yaml from 'yaml';
 
 type Guard = 'isAlias' | 'isCollection' | 'isNode' | 'isPair' | 'isScalar';
 
-export type YamlLibrary = Pick<typeof Yaml, 'Composer' | 'Lexer' | 'LineCounter' | 'Parser' | 'visit' | Guard>;
+export type YamlLibrary = Pick<
+  typeof Yaml,
+  'Composer' | 'Lexer' | 'LineCounter' | 'Parser' | 'YAMLMap' | 'visit' | Guard
+>;
