@@ -2,12 +2,15 @@
 import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
 import type { JsonValue } from '../schema-node.ts';
 
+/** These are pointers in Go, so `''` is a value, which validation rejects. */
+const podCounts: ReadonlySet<string> = new Set(['maxSurge', 'maxUnavailable']);
+
 /** Sets the fields that are absent, null or the empty string. */
 export function fill(object: JsonObject, defaults: JsonObject): JsonObject {
   let out = object;
   for (const [name, value] of Object.entries(defaults)) {
     const given = object[name];
-    if (given !== undefined && given !== null && given !== '') continue;
+    if (given !== undefined && given !== null && (given !== '' || podCounts.has(name))) continue;
     if (out === object) out = { ...object };
     out[name] = value;
   }

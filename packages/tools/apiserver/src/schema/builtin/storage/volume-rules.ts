@@ -57,6 +57,11 @@ const recycledRoot: ObjectCheck = (spec, at) => {
   at.field('persistentVolumeReclaimPolicy').forbidden("may not be 'recycle' for a hostPath mount of '/'");
 };
 
+const localNodes: ObjectCheck = ({ local, nodeAffinity }, at) => {
+  if (local !== undefined && nodeAffinity === undefined)
+    at.field('nodeAffinity').required('Local volume requires node affinity');
+};
+
 const attributesClass: ObjectCheck = (spec, at) => {
   const name = spec['volumeAttributesClassName'];
   if (name === undefined) return;
@@ -79,6 +84,7 @@ const volumeSpec: Check = fields(
     volumeMode,
   },
   oneMember(sources, volumeWording),
+  localNodes,
   recycledRoot,
   attributesClass,
 );
