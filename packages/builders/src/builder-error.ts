@@ -23,7 +23,6 @@ export type ProblemCode =
   | 'RULE_EMPTY' // an empty rule
   | 'RANGE' // number out of range
   | 'RESTRICTED' // call that contradicts .restricted()
-  | 'REPLICAS_WITH_AUTOSCALER' // replicas set on a workload that an autoscaler scales
   | 'CONFIG_KEY' // not a legal key of a ConfigMap or Secret
   | 'SIZE' // larger than the API accepts
   | 'PATCH' // JSON patch that does not apply

@@ -20,7 +20,6 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readAt } from '../src/edit/field-path.ts';
 import { edited, type Way, ways } from './edited.ts';
-import { codesOf } from './problem-codes.ts';
 
 const app = new Container('app', 'app:1');
 const web = new Deployment('web').container(app);
@@ -132,31 +131,18 @@ function lostEffects(steps: readonly Step[], object: object): readonly string[] 
 
 const built = (steps: readonly Step[]): Web => steps.reduce((builder, { apply }) => apply(builder), start);
 
-function outcomeOf(steps: readonly Step[]): { readonly isRejected: boolean; readonly lost: readonly string[] } {
-  const builder = built(steps);
-  const isRejected = codesOf(builder).includes('CONFLICT');
-  return { isRejected, lost: isRejected ? [] : lostEffects(steps, builder.unchecked()) };
-}
-
-describe('for any chain of typed calls and edits', () => {
-  it('the object shows each effect that no later step overrides, or building it throws', async () => {
-    let rejected = 0;
-    const property = fc.property(chainsOf(singleValues, otherValues), (steps) => {
-      const { isRejected, lost } = outcomeOf(steps);
-      rejected += Number(isRejected);
-      expect(lost).toEqual([]);
-    });
-    await fc.assert(property, { numRuns: 1000 });
-    expect(rejected).toBeGreaterThan(50);
-    expect(rejected).toBeLessThan(500);
+it('shows each effect that no later step overrides, for any chain of typed calls and edits', async () => {
+  const property = fc.property(chainsOf(singleValues, otherValues), (steps) => {
+    expect(lostEffects(steps, built(steps).unchecked())).toEqual([]);
   });
+  await fc.assert(property, { numRuns: 1000 });
+});
 
-  it('single values, labels and annotations never conflict', async () => {
-    const property = fc.property(chainsOf(singleValues), (steps) => {
-      expect(lostEffects(steps, built(steps).toJSON())).toEqual([]);
-    });
-    await fc.assert(property, { numRuns: 300 });
+it('builds any chain of single values, labels and annotations', async () => {
+  const property = fc.property(chainsOf(singleValues), (steps) => {
+    expect(lostEffects(steps, built(steps).toJSON())).toEqual([]);
   });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 describe.each(ways)('a call after .%s()', (way) => {
@@ -188,45 +174,102 @@ describe.each(ways)('a call after .%s()', (way) => {
     expect(readAt(builder.unchecked(), path.split('.'))).toBe(value);
   });
 
-  it.each<[string, () => { unchecked(): object }]>([
-    ['replaces a list by a part of it', () => edited(app, way, 'command', ['sh', '-c', 'run']).command(['sh'])],
-    ['denies all', () => open.denyAllIngress()],
+  const port80 = { ports: [{ port: 80 }] };
+  const [gpu, spot] = ['gpu', 'spot'].map((key) => ({ key, operator: 'Exists' as const }));
+  const surging = edited(new StatefulSet('a').container(app), way, 'spec.updateStrategy', {
+    rollingUpdate: { maxUnavailable: 2 },
+  });
+
+  it.each<[string, { unchecked(): object }, string, unknown]>([
+    [
+      'adds a toleration',
+      edited(web, way, `${pod}.tolerations`, [gpu]).toleration(spot),
+      `${pod}.tolerations`,
+      [gpu, spot],
+    ],
+    [
+      'adds a toleration that the edit has too',
+      edited(web, way, `${pod}.tolerations`, [spot, gpu]).toleration(spot),
+      `${pod}.tolerations`,
+      [spot, gpu],
+    ],
+    [
+      'replaces a list by a part of it',
+      edited(app, way, 'command', ['sh', '-c', 'run']).command(['sh']),
+      'command',
+      ['sh'],
+    ],
+    ['denies all', open.denyAllIngress(), 'spec.ingress', []],
     [
       'denies all, and another one then allows a port',
-      () => open.denyAllIngress().allowIngress(new NetworkPolicyIngress().port(80)),
+      open.denyAllIngress().allowIngress(new NetworkPolicyIngress().port(80)),
+      'spec.ingress',
+      [port80],
     ],
-    ['allows all', () => edited(policy, way, 'spec.ingress', [{ ports: [{ port: 80 }] }]).allowAllIngress()],
-    ['needs a policy type', () => edited(policy, way, 'spec.policyTypes', ['Ingress']).denyAllEgress()],
+    ['allows all', edited(policy, way, 'spec.ingress', [port80]).allowAllIngress(), 'spec.ingress', [{}]],
+    [
+      'needs a policy type',
+      edited(policy, way, 'spec.policyTypes', ['Ingress']).denyAllEgress(),
+      'spec.policyTypes',
+      ['Ingress', 'Egress'],
+    ],
     [
       'sets a selector',
-      () => edited(new Service('a').port(80), way, 'spec.selector', { app: 'x' }).selector({ app: 'y' }),
+      edited(service, way, 'spec.selector', { app: 'x' }).selector({ app: 'y' }),
+      'spec.selector',
+      { app: 'y' },
     ],
     [
       'repeats an object',
-      () => edited(web.strategy('Recreate'), way, 'spec.strategy.type', 'RollingUpdate').strategy('Recreate'),
+      edited(web.strategy('Recreate'), way, 'spec.strategy.type', 'RollingUpdate').strategy('Recreate'),
+      'spec.strategy',
+      { type: 'Recreate' },
     ],
     [
       'replaces an object',
-      () =>
-        edited(app, way, 'securityContext', { privileged: true }).securityContext(
-          SecurityContext.from({ runAsUser: 5 }),
-        ),
+      edited(app, way, 'securityContext', { privileged: true }).securityContext(SecurityContext.from({ runAsUser: 5 })),
+      'securityContext',
+      { runAsUser: 5 },
     ],
-    ['selects all pods', () => edited(policy, way, 'spec.podSelector', { matchLabels: { a: 'b' } }).podSelector({})],
-    ['removes a selector', () => edited(service, way, 'spec.selector', { a: 'b' }).selector({})],
-    ['resets a strategy', () => partitioned.updateStrategy('RollingUpdate')],
+    [
+      'selects all pods',
+      edited(policy, way, 'spec.podSelector', { matchLabels: { a: 'b' } }).podSelector({}),
+      'spec.podSelector',
+      {},
+    ],
+    ['removes a selector', edited(service, way, 'spec.selector', { a: 'b' }).selector({}), 'spec.selector', undefined],
+    [
+      'resets a strategy',
+      partitioned.updateStrategy('RollingUpdate'),
+      'spec.updateStrategy',
+      { type: 'RollingUpdate' },
+    ],
     [
       'replaces an object, and another one then sets a part of it',
-      () =>
-        edited(new StatefulSet('a').container(app), way, 'spec.updateStrategy', {
-          rollingUpdate: { maxUnavailable: 2 },
-        })
-          .updateStrategy('RollingUpdate')
-          .partition(1),
+      surging.updateStrategy('RollingUpdate').partition(1),
+      'spec.updateStrategy.rollingUpdate',
+      { partition: 1 },
     ],
-    ['is made on a part', () => new Pod('a').container(edited(app, way, 'args', ['a']).args(['b']))],
-  ])('throws, also in unchecked(), if it %s', (_, build) => {
-    expect(() => build().unchecked()).toThrow('an edit undoes a later call');
+    [
+      'is made on a part',
+      new Pod('a').container(edited(app, way, 'args', ['a']).args(['b'])),
+      'spec.containers.0.args',
+      ['b'],
+    ],
+    [
+      'sets a variable of the edit',
+      edited(app, way, 'env', [{ name: 'A', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }]).env('A', '1'),
+      'env',
+      [{ name: 'A', value: '1' }],
+    ],
+    [
+      'adds a volume with the name of one of the edit',
+      edited(web, way, `${pod}.volumes`, [{ name: 'a', hostPath: { path: '/' } }]).volume(Volume.emptyDir('a')),
+      `${pod}.volumes`,
+      [{ name: 'a', emptyDir: {} }],
+    ],
+  ])('holds if it %s', (_, builder, path, value) => {
+    expect(readAt(builder.unchecked(), path.split('.'))).toEqual(value);
   });
 });
 
@@ -302,12 +345,12 @@ describe('.merge() of a keyed list', () => {
     expect(orderOf(names.split('').map((name) => ({ name })))).toBe(order);
   });
 
-  it('rejects an order that breaks a reference, also of a variable that the patch does not name', () => {
-    const [a, b, c] = [{ name: 'a' }, { name: 'b' }, { name: 'c' }];
-    const referring = abc.merge({ env: [{ ...b, value: '$(a)' }] });
-    expect(() => referring.merge({ env: [c, a] }).toJSON()).toThrow('the variable b would precede a');
-    expect(() => orderOf([{ name: 'x', value: '$(a)' }, a])).toThrow('the variable x would precede a');
-    expect(referring.merge({ env: [c, a, b] }).toJSON().env).toMatchObject([c, a, b]);
+  it('keeps a variable that the patch does not name behind one to which it refers', () => {
+    const { env } = abc
+      .merge({ env: [{ name: 'b', value: '$(a)' }] })
+      .merge({ env: [{ name: 'c' }, { name: 'a' }] })
+      .toJSON();
+    expect(env?.map(({ name }) => name)).toEqual(['c', 'a', 'b']);
   });
 
   it('accepts a reference that the previous order does not resolve either', () => {
@@ -318,17 +361,44 @@ describe('.merge() of a keyed list', () => {
     expect(orderOf([{ name: 'x', value: '$(a)' }, { name: 'c' }])).toBe('abxc');
   });
 
-  it('rejects a new variable that would precede one to which it refers', () => {
+  it('moves a new variable behind one to which it refers', () => {
     const url = { name: 'x', value: '$(c)' };
-    expect(() => orderOf([url, { name: 'b' }])).toThrow("list { name: 'c' } before { name: 'x' } in the patch");
+    expect(orderOf([url, { name: 'b' }])).toBe('abcx');
+    expect(orderOf([url, { name: 'y', value: '$(x)' }, { name: 'b' }])).toBe('abcxy');
     expect(orderOf([{ name: 'c' }, url, { name: 'b' }])).toBe('acxb');
   });
 
-  it('puts a new variable behind that of a later call', () => {
+  it.each([
+    ['follows a merged variable to which it refers', '1', '$(a)', 'ab'],
+    ['precedes a merged variable to which it does not refer', '1', '2', 'ba'],
+    ['precedes a merged variable whose name it has escaped', '1', '$$(a)', 'ba'],
+    ['stays if both refer to each other', '$(b)', '$(a)', 'ba'],
+  ])('a later .env() %s', (_, merged, later, order) => {
     const { env } = app
-      .merge({ env: [{ name: 'a', value: '1' }] })
-      .env('b', '$(a)')
+      .merge({ env: [{ name: 'a', value: merged }] })
+      .env('b', later)
       .toJSON();
-    expect(env?.map(({ name }) => name)).toEqual(['b', 'a']);
+    expect(env?.map(({ name }) => name).join('')).toBe(order);
+  });
+});
+
+describe('a merged spread constraint', () => {
+  const spread = web.topologySpread('zone');
+  const [own] = spread.toJSON().spec?.template.spec?.topologySpreadConstraints ?? [];
+  const mergedWith = (override: object) =>
+    spread.merge({ spec: { template: { spec: { topologySpreadConstraints: [override] } } } }).toJSON().spec?.template
+      .spec?.topologySpreadConstraints;
+
+  it.each([
+    { maxSkew: 2 },
+    { whenUnsatisfiable: 'ScheduleAnyway' },
+    { maxSkew: 2, whenUnsatisfiable: 'ScheduleAnyway' },
+  ])('changes the constraint of its topologyKey if it has only %j', (change) => {
+    expect(mergedWith({ topologyKey: 'zone', ...change })).toEqual([{ ...own, ...change }]);
+  });
+
+  it('is added if it has a labelSelector', () => {
+    const soft = { topologyKey: 'zone', maxSkew: 3, whenUnsatisfiable: 'ScheduleAnyway', labelSelector: {} };
+    expect(mergedWith(soft)).toEqual([own, soft]);
   });
 });

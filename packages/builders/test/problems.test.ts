@@ -64,7 +64,7 @@ const rows: readonly Row[] = [
     code: 'RULE_EMPTY',
     why: 'a rule of an ingress has a path',
     path: 'spec.rules[0].http.paths',
-    wrong: () => new Ingress('i').rule(new IngressRule().host('a.example')),
+    wrong: () => new Ingress('i').rule(new IngressRule().host('a.example').set('http.paths', [])),
     right: () => new Ingress('i').rule(new IngressRule().host('a.example').path('/', 'web', 80)),
   },
   {
@@ -213,13 +213,6 @@ const rows: readonly Row[] = [
       new StatefulSet('db', 'db')
         .container(app.volumeMount('data', '/data'))
         .volumeClaimTemplate(new PersistentVolumeClaim('data', '1Gi')),
-  },
-  {
-    code: 'REFERENCE',
-    why: 'a probe of a port that is not declared',
-    path: 'spec.template.spec.containers[0].livenessProbe.httpGet.port',
-    wrong: () => web(app.livenessProbe(Probe.http('/', 'http'))),
-    right: () => web(app.namedPort('http', 80).livenessProbe(Probe.http('/', 'http'))),
   },
   {
     code: 'QUANTITY',
@@ -397,13 +390,6 @@ const rows: readonly Row[] = [
     path: 'spec.template.spec.containers[0].securityContext.allowPrivilegeEscalation',
     wrong: () => web(app.securityContext(new SecurityContext().allowPrivilegeEscalation())).restricted(),
     right: () => web(app.securityContext(SecurityContext.restricted())).restricted(),
-  },
-  {
-    code: 'REPLICAS_WITH_AUTOSCALER',
-    why: 'two owners of replicas',
-    path: 'spec.scaleTargetRef',
-    wrong: () => HorizontalPodAutoscaler.for(web(app).replicas(2)).maxReplicas(3),
-    right: () => HorizontalPodAutoscaler.for(web(app)).maxReplicas(3),
   },
   {
     code: 'CONFIG_KEY',
@@ -636,7 +622,6 @@ const codes: Readonly<Record<Exclude<ProblemCode, `CRD_${string}`>, 'row' | 'els
   RULE_EMPTY: 'row',
   RANGE: 'row',
   RESTRICTED: 'row',
-  REPLICAS_WITH_AUTOSCALER: 'row',
   CONFIG_KEY: 'row',
   SIZE: 'row',
   PATCH: 'elsewhere',

@@ -19,6 +19,7 @@ import {
   checkAdmissionRule,
 } from './admission-rule.ts';
 import { selectorLimits } from '../limits/selector-limits.ts';
+import type { OpenEnumeration } from '../values/open-enumeration.ts';
 
 /** A validating or mutating policy. */
 export interface AdmissionPolicyObject extends KubeObject {
@@ -55,8 +56,12 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
     });
   }
 
-  /** Matches only objects in namespaces with these labels. */
-  namespaceSelector(selector: SelectorLike | undefined): this {
+  /**
+   * Matches only objects in namespaces with these labels. Replaces the earlier value, also an edit's.
+   *
+   * It rejects `undefined`. To match all, pass `selector ?? {}`; to match nothing, omit the policy.
+   */
+  namespaceSelector(selector: SelectorLike): this {
     const namespaceSelector = selectorOf(selector);
     const call = { name: '.namespaceSelector()', none: 'To match nothing, omit the policy' };
     const next =
@@ -83,7 +88,7 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
   }
 
   /** `'Ignore'` admits the request when an expression cannot be evaluated. @default 'Fail' */
-  failurePolicy(policy: 'Fail' | 'Ignore' | undefined): this {
+  failurePolicy<S extends string = never>(policy: 'Fail' | 'Ignore' | OpenEnumeration<S> | undefined): this {
     return policy === undefined ? this : this.withPolicy({ failurePolicy: policy });
   }
 

@@ -5,6 +5,7 @@ import type { Model } from '../kinds/model.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import { AdmissionPolicy } from './admission-policy.ts';
+import type { OpenEnumeration } from '../values/open-enumeration.ts';
 
 /**
  * A MutatingAdmissionPolicy. It takes effect through a binding.
@@ -44,7 +45,7 @@ export class MutatingAdmissionPolicy extends AdmissionPolicy<V1MutatingAdmission
   }
 
   /** `'IfNeeded'` runs the policy again when a later step has changed the object. @default 'Never' */
-  reinvocationPolicy(policy: 'Never' | 'IfNeeded' | undefined): this {
+  reinvocationPolicy<S extends string = never>(policy: 'Never' | 'IfNeeded' | OpenEnumeration<S> | undefined): this {
     return this.withSpec({ reinvocationPolicy: policy });
   }
 

@@ -7,6 +7,7 @@ import { type GuardedCalls } from '../guard-calls.ts';
 import type { Named } from '../manifest.ts';
 import { AdmissionPolicyBinding } from './admission-policy-binding.ts';
 import { replacing } from '../overlay.ts';
+import type { OpenEnumeration } from '../values/open-enumeration.ts';
 
 /**
  * A ValidatingAdmissionPolicyBinding. It denies requests that violate the policy; `.actions()` changes that.
@@ -33,8 +34,8 @@ export class ValidatingAdmissionPolicyBinding extends AdmissionPolicyBinding<V1V
     return new ValidatingAdmissionPolicyBinding('').withModel(object);
   }
 
-  /** The actions on a violation. Replaces the earlier value. `'Deny'` and `'Warn'` exclude each other. @default ['Deny'] */
-  actions(...actions: readonly ('Deny' | 'Warn' | 'Audit')[]): this {
+  /** The actions on a violation. Replaces the earlier value, also an edit's. `'Deny'` and `'Warn'` exclude each other. @default ['Deny'] */
+  actions<S extends string = never>(...actions: readonly ('Deny' | 'Warn' | 'Audit' | OpenEnumeration<S>)[]): this {
     return this.withSpec({ validationActions: replacing(actions) });
   }
 

@@ -18,6 +18,7 @@ import {
   checkAdmissionRule,
 } from './admission-rule.ts';
 import { selectorLimits } from '../limits/selector-limits.ts';
+import type { OpenEnumeration } from '../values/open-enumeration.ts';
 
 /** Where a service listens. */
 export interface WebhookServiceOptions {
@@ -82,7 +83,7 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   }
 
   /** `'Ignore'` admits the request when the call to the webhook fails. @default 'Fail' */
-  failurePolicy(policy: 'Fail' | 'Ignore' | undefined): this {
+  failurePolicy<S extends string = never>(policy: 'Fail' | 'Ignore' | OpenEnumeration<S> | undefined): this {
     return this.with({ failurePolicy: policy });
   }
 
@@ -91,8 +92,12 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
     return this.with({ timeoutSeconds: seconds(time) });
   }
 
-  /** Matches only objects in namespaces with these labels. */
-  namespaceSelector(selector: SelectorLike | undefined): this {
+  /**
+   * Matches only objects in namespaces with these labels. Replaces the earlier value, also an edit's.
+   *
+   * It rejects `undefined`. To match all, pass `selector ?? {}`; to match nothing, omit the webhook.
+   */
+  namespaceSelector(selector: SelectorLike): this {
     const namespaceSelector = selectorOf(selector);
     const call = { name: '.namespaceSelector()', none: 'To match nothing, omit the webhook' };
     return this.with({ namespaceSelector }).withLimitChecks(
@@ -100,8 +105,12 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
     );
   }
 
-  /** Matches only objects with these labels. */
-  objectSelector(selector: SelectorLike | undefined): this {
+  /**
+   * Matches only objects with these labels. Replaces the earlier value, also an edit's.
+   *
+   * It rejects `undefined`. To match all, pass `selector ?? {}`; to match nothing, omit the webhook.
+   */
+  objectSelector(selector: SelectorLike): this {
     const objectSelector = selectorOf(selector);
     const call = { name: '.objectSelector()', none: 'To match nothing, omit the webhook' };
     return this.with({ objectSelector }).withLimitChecks(
@@ -116,12 +125,12 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   }
 
   /** `'NoneOnDryRun'` declares that the webhook has side effects, except in a dry run. @default 'None' */
-  sideEffects(effects: 'None' | 'NoneOnDryRun' | undefined): this {
+  sideEffects<S extends string = never>(effects: 'None' | 'NoneOnDryRun' | OpenEnumeration<S> | undefined): this {
     return this.with({ sideEffects: effects });
   }
 
   /** Calls a mutating webhook again when a later webhook has changed the object. @default 'Never' */
-  reinvocationPolicy(policy: 'Never' | 'IfNeeded' | undefined): this {
+  reinvocationPolicy<S extends string = never>(policy: 'Never' | 'IfNeeded' | OpenEnumeration<S> | undefined): this {
     return this.with({ reinvocationPolicy: policy });
   }
 

@@ -22,7 +22,7 @@ export function checkAutoscaler(spec: Partial<V2HorizontalPodAutoscalerSpec> | u
   }
 }
 
-/** The target fields of each metric source; exactly one must be set. */
+/** The target fields of each metric source; one must be set, and only an object's target may have both. */
 const targetFields: Readonly<Record<string, readonly string[]>> = {
   resource: ['averageUtilization', 'averageValue'],
   containerResource: ['averageUtilization', 'averageValue'],
@@ -39,7 +39,8 @@ function checkMetric(metric: V2MetricSpec, path: string, report: Report): void {
   const target = metric[source]?.target;
   if (target === undefined) return;
   const at = `${path}.${source}.target`;
-  checkOneOf(target, fields, at, report);
+  const isObjectWithValue = metric.type === 'Object' && target.value !== undefined;
+  if (!isObjectWithValue) checkOneOf(target, fields, at, report);
   checkWhole(target.averageUtilization, `${at}.averageUtilization`, report, 1);
 }
 

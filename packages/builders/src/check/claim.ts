@@ -13,6 +13,9 @@ export function checkClaim(spec: V1PersistentVolumeClaimSpec | undefined, path: 
   checkAccessModes(spec?.accessModes, `${path}.accessModes`, report);
   if (spec?.storageClassName) checkName(spec.storageClassName, subdomain, `${path}.storageClassName`, report);
   checkSelector(spec?.selector, `${path}.selector`, report);
+  const { kind, name }: { readonly kind?: string; readonly name?: string } = spec?.dataSource ?? {};
+  if ((name && kind === undefined) || (kind && name === undefined))
+    report('REQUIRED', `${path}.dataSource`, 'a data source needs a kind and a name, or the volume stays empty');
 }
 
 /** Reports a size of zero. */
@@ -23,7 +26,7 @@ export function checkStorage(size: string, path: string, report: Report): void {
 /** Reports modes that are missing or exclude each other. */
 export function checkAccessModes(modes: readonly string[] = [], path: string, report: Report): void {
   if (modes.length === 0) report('MISSING_CALL', path, 'call .accessMode()');
-  if (modes.length > 1 && modes.includes('ReadWriteOncePod')) {
+  if (new Set(modes).size > 1 && modes.includes('ReadWriteOncePod')) {
     report('RANGE', path, 'ReadWriteOncePod cannot be combined with other modes');
   }
 }

@@ -16,6 +16,7 @@ export function checkContainerInPod(
   const runsToCompletion = list === 'initContainers' && container.restartPolicy !== 'Always';
   for (const field of longRunningFields) {
     if (!runsToCompletion || container[field] === undefined) continue;
+    if (Object.keys(container[field]).join() === 'stopSignal') continue; // a server without that feature drops the field
     report(
       'CONFLICT',
       `${path}.${field}`,

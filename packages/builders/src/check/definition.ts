@@ -11,6 +11,7 @@ import { definitionOf, type FieldDefinition } from '../schema/definitions.ts';
 import { base64Size } from '../values/base64.ts';
 import { parseQuantity } from '../values/quantity-value.ts';
 import { join } from './join.ts';
+import { isUnvalidated } from './unvalidated-fields.ts';
 
 /** How strictly an object is read. */
 export interface DefinitionOptions {
@@ -71,7 +72,7 @@ export function readingProblems(object: object, type: string, options: Definitio
   const { metadata } = object as { metadata?: object };
   if (type !== 'a') checkDefinition(object, type, options, report);
   else if (metadata) checkDefinition(metadata, '@meta.ObjectMeta', options, report, ['metadata']);
-  return problems;
+  return problems.filter((problem) => !isUnvalidated(problem));
 }
 
 function visitObject(object: object, type: string, traversal: Traversal): void {

@@ -14,11 +14,7 @@ export function checkIngress(spec: V1IngressSpec, report: Report): void {
   }
   if (ingressClassName !== undefined) checkName(ingressClassName, subdomain, 'spec.ingressClassName', report);
   if (defaultBackend) checkBackend(defaultBackend, 'spec.defaultBackend', report);
-  for (const [index, rule] of rules.entries()) {
-    const path = `spec.rules[${index}]`;
-    if (rule.http || defaultBackend === undefined) checkIngressRule(rule, path, report);
-    else checkRuleHost(rule, path, report); // the default backend serves it
-  }
+  for (const [index, rule] of rules.entries()) checkIngressRule(rule, `spec.rules[${index}]`, report);
   for (const [index, { hosts = [], secretName }] of tls.entries()) {
     if (secretName !== undefined) checkName(secretName, subdomain, `spec.tls[${index}].secretName`, report);
     for (const [position, host] of hosts.entries()) checkHost(host, `spec.tls[${index}].hosts[${position}]`, report);
@@ -29,7 +25,8 @@ export function checkIngress(spec: V1IngressSpec, report: Report): void {
 export function checkIngressRule(rule: V1IngressRule, path: string, report: Report): void {
   checkRuleHost(rule, path, report);
   const paths = rule.http?.paths ?? [];
-  if (paths.length === 0) report('RULE_EMPTY', join(path, 'http.paths'), 'the rule has no path; call .path()');
+  if (rule.http && paths.length === 0)
+    report('RULE_EMPTY', join(path, 'http.paths'), 'the rule has no path; call .path()');
   for (const [index, item] of paths.entries()) {
     const at = `${join(path, 'http.paths')}[${index}]`;
     const needsSlash = item.pathType !== 'ImplementationSpecific' || item.path !== undefined;

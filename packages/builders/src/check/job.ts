@@ -6,7 +6,6 @@ import { checkWhole } from './numbers.ts';
 import { checkOneOf } from './one-of.ts';
 
 const counts = [
-  'activeDeadlineSeconds',
   'backoffLimit',
   'backoffLimitPerIndex',
   'completions',
@@ -15,9 +14,13 @@ const counts = [
   'ttlSecondsAfterFinished',
 ] as const;
 
+/** The API server labels the pods of a Job with its name. */
+const nameLabels = ['job-name', 'batch.kubernetes.io/job-name'];
+
 /** Reports what the API rejects in a job; the pod template is checked separately. */
 export function checkJob(spec: Partial<V1JobSpec>, path: string, report: Report): void {
   for (const field of counts) checkWhole(spec[field], `${path}.${field}`, report);
+  checkWhole(spec.activeDeadlineSeconds, `${path}.activeDeadlineSeconds`, report, 0, Number.MAX_SAFE_INTEGER);
   const restarts = spec.template?.spec?.restartPolicy;
   const at = `${path}.template.spec.restartPolicy`;
   if (restarts !== 'Never' && restarts !== 'OnFailure') {
@@ -26,7 +29,8 @@ export function checkJob(spec: Partial<V1JobSpec>, path: string, report: Report)
   checkFailurePolicy(spec, path, report);
   if (spec.completionMode === 'Indexed') checkWhole(spec.parallelism, `${path}.parallelism`, report, 0, 100_000);
   if (spec.managedBy !== undefined) checkName(spec.managedBy, domainPath, `${path}.managedBy`, report);
-  if (spec.selector !== undefined && spec.manualSelector !== true) {
+  const selectsOwnLabels = Object.keys(spec.selector?.matchLabels ?? {}).every((key) => nameLabels.includes(key));
+  if (!selectsOwnLabels && spec.manualSelector !== true) {
     report('CONFLICT', `${path}.selector`, 'the API server generates the selector of a Job; remove it');
   }
   if (spec.selector === undefined && spec.manualSelector === true) {

@@ -3,22 +3,24 @@ import type { Report } from '../builder-error.ts';
 import type { V1OwnerReference } from '../gen/meta/v1.ts';
 import type { ObjectMeta } from '../kinds/kind.ts';
 import { checkAnnotations, checkLabels, keyProblem } from './label-syntax.ts';
-import { checkName, dnsLabel, type NameRule, subdomain } from './names.ts';
+import { checkName, dnsLabel, type NameRule } from './names.ts';
 
-/**
- * Reports what the API rejects in any metadata; the name by its kind's own rule. Finalizers of built-in kinds have a
- * domain.
- */
-export function checkMetadata(
-  metadata: ObjectMeta | undefined,
-  report: Report,
-  rule: NameRule = subdomain,
-  isCustom = false,
-): void {
+/** How the metadata of kinds differs. */
+export interface MetadataRules {
+  readonly name: NameRule;
+  /** The API server clears the namespace of a cluster-scoped object. */
+  readonly namespaced: boolean;
+  /** Whether a finalizer may lack a domain. */
+  readonly hasPlainFinalizers: boolean;
+}
+
+/** Reports what the API rejects in any metadata. */
+export function checkMetadata(metadata: ObjectMeta | undefined, report: Report, rules: MetadataRules): void {
   if (metadata?.generateName === undefined || metadata.name !== undefined) {
-    checkName(metadata?.name, rule, 'metadata.name', report);
+    checkName(metadata?.name, rules.name, 'metadata.name', report);
   }
-  if (metadata?.namespace !== undefined) checkName(metadata.namespace, dnsLabel, 'metadata.namespace', report);
+  if (rules.namespaced && metadata?.namespace !== undefined)
+    checkName(metadata.namespace, dnsLabel, 'metadata.namespace', report);
   checkLabels(metadata?.labels, 'metadata.labels', report);
   checkAnnotations(metadata?.annotations, 'metadata.annotations', report);
   checkOwners(metadata?.ownerReferences ?? [], report);
@@ -28,7 +30,8 @@ export function checkMetadata(
   }
   for (const [index, finalizer] of finalizers.entries()) {
     const isStandard = ['orphan', 'foregroundDeletion', 'kubernetes'].includes(finalizer);
-    if (isStandard || ((isCustom || finalizer.includes('/')) && keyProblem(finalizer) === undefined)) continue;
+    if (isStandard || ((rules.hasPlainFinalizers || finalizer.includes('/')) && keyProblem(finalizer) === undefined))
+      continue;
     report(
       'NAME',
       `metadata.finalizers[${index}]`,

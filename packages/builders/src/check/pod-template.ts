@@ -63,12 +63,9 @@ function checkMounts(container: V1Container, path: string, volumes: ReadonlySet<
 }
 
 function checkPodReferences({ spec }: V1PodTemplateSpec, at: string, report: Report): void {
-  const { serviceAccountName, priorityClassName, imagePullSecrets = [], nodeSelector } = spec ?? {};
+  const { serviceAccountName, priorityClassName, nodeSelector } = spec ?? {};
   if (serviceAccountName !== undefined) checkName(serviceAccountName, subdomain, `${at}.serviceAccountName`, report);
   if (priorityClassName !== undefined) checkName(priorityClassName, subdomain, `${at}.priorityClassName`, report);
-  for (const [index, { name }] of imagePullSecrets.entries()) {
-    if (name !== undefined) checkName(name, subdomain, `${at}.imagePullSecrets[${index}].name`, report);
-  }
   checkLabels(nodeSelector, `${at}.nodeSelector`, report);
   checkHostNames(spec ?? {}, at, report);
   if (spec?.dnsPolicy === 'None' && !spec.dnsConfig?.nameservers?.length)

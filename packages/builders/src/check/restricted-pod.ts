@@ -1,6 +1,6 @@
 /**
  * The *restricted* Pod Security Standard, which the lint rule `pod-security-restricted` checks. `.restricted()` sets the fields
- * that it requires.
+ * that it requires. This is the standard of Kubernetes 1.37.
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
  */
@@ -30,6 +30,8 @@ const safeSysctls = new Set([
   'net.ipv4.tcp_keepalive_probes',
   'net.ipv4.tcp_rmem',
   'net.ipv4.tcp_wmem',
+  'net.ipv4.tcp_slow_start_after_idle',
+  'net.ipv4.tcp_notsent_lowat',
 ]);
 
 const selinuxTypes = new Set(['container_t', 'container_init_t', 'container_kvm_t', 'container_engine_t']);
@@ -44,7 +46,7 @@ export function checkRestrictedPod(spec: Partial<V1PodSpec>, path: string, deny:
   checkPod(spec, path, deny);
   for (const list of ['initContainers', 'containers', 'ephemeralContainers'] as const) {
     for (const [index, container] of (spec[list] ?? []).entries()) {
-      checkContainer(container, `${path}.${list}[${index}]`, spec.securityContext ?? {}, deny);
+      checkContainer(container, `${path}.${list}[${index}]`, spec, deny);
     }
   }
 }
@@ -70,13 +72,25 @@ function checkPod(spec: Partial<V1PodSpec>, path: string, deny: Deny): void {
   spec.securityContext?.sysctls?.forEach(({ name }, index) => {
     if (!safeSysctls.has(name)) deny(`${path}.securityContext.sysctls[${index}]`, `${name} is not a safe sysctl`);
   });
-  checkIdentity(spec.securityContext ?? {}, `${path}.securityContext`, deny);
+  checkIdentity(spec.securityContext ?? {}, `${path}.securityContext`, spec, deny);
+}
+
+/** In a user namespace, the root of a container is not the root of the node. */
+function mayRunAsRoot({ hostUsers }: Partial<V1PodSpec>): boolean {
+  return hostUsers === false;
 }
 
 /** The settings that neither a pod nor a container may have. */
-function checkIdentity(context: V1PodSecurityContext & V1SecurityContext, path: string, deny: Deny): void {
-  if (context.runAsNonRoot === false) deny(`${path}.runAsNonRoot`, 'must be true');
-  if (context.runAsUser === 0) deny(`${path}.runAsUser`, 'user 0 is root');
+function checkIdentity(
+  context: V1PodSecurityContext & V1SecurityContext,
+  path: string,
+  spec: Partial<V1PodSpec>,
+  deny: Deny,
+): void {
+  if (!mayRunAsRoot(spec)) {
+    if (context.runAsNonRoot === false) deny(`${path}.runAsNonRoot`, 'must be true');
+    if (context.runAsUser === 0) deny(`${path}.runAsUser`, 'user 0 is root');
+  }
   if (context.seccompProfile?.type === 'Unconfined') {
     deny(`${path}.seccompProfile.type`, 'must be RuntimeDefault or Localhost');
   }
@@ -90,13 +104,15 @@ function checkIdentity(context: V1PodSecurityContext & V1SecurityContext, path: 
   if (user || role) deny(`${path}.seLinuxOptions`, 'may have neither user nor role');
 }
 
-function checkContainer(container: V1Container, path: string, pod: V1PodSecurityContext, deny: Deny): void {
+function checkContainer(container: V1Container, path: string, spec: Partial<V1PodSpec>, deny: Deny): void {
+  const pod = spec.securityContext ?? {};
   const context = container.securityContext ?? {};
   const here = `${path}.securityContext`;
   if (context.privileged === true) deny(`${here}.privileged`, 'must not be true');
   if (context.allowPrivilegeEscalation !== false) deny(`${here}.allowPrivilegeEscalation`, 'must be false');
-  checkIdentity(context, here, deny);
-  if ((context.runAsNonRoot ?? pod.runAsNonRoot) === undefined) deny(`${here}.runAsNonRoot`, 'must be true');
+  checkIdentity(context, here, spec, deny);
+  if ((context.runAsNonRoot ?? pod.runAsNonRoot) === undefined && !mayRunAsRoot(spec))
+    deny(`${here}.runAsNonRoot`, 'must be true');
   if ((context.seccompProfile ?? pod.seccompProfile)?.type === undefined) {
     deny(`${here}.seccompProfile`, 'must be RuntimeDefault or Localhost');
   }

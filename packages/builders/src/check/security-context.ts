@@ -39,7 +39,8 @@ function checkShared(context: V1SecurityContext & V1PodSecurityContext, path: st
   for (const field of ['seccompProfile', 'appArmorProfile'] as const) {
     const { type, localhostProfile } = context[field] ?? {};
     const at = join(path, `${field}.localhostProfile`);
-    if (type === 'Localhost' && !localhostProfile)
+    const isMissing = field === 'seccompProfile' ? localhostProfile === undefined : !localhostProfile;
+    if (type === 'Localhost' && isMissing)
       report('REQUIRED', at, 'the type Localhost needs the path of a profile on the node');
     if (type !== 'Localhost' && localhostProfile) report('CONFLICT', at, 'only the type Localhost has a profile');
     if (localhostProfile?.split('/').includes('..')) report('NAME', at, "the profile must not contain '..'");

@@ -43,7 +43,8 @@ function checkType(spec: V1ServiceSpec, type: string, report: Report): void {
   const external = type === 'NodePort' || type === 'LoadBalancer';
   const reject = (field: keyof V1ServiceSpec, advice: string): void =>
     report('SERVICE_TYPE', `spec.${field}`, `not possible for type ${type}; ${advice}`);
-  if (spec.externalTrafficPolicy !== undefined && !external) {
+  const hasExternalIps = type === 'ClusterIP' && Boolean(spec.externalIPs?.length);
+  if (spec.externalTrafficPolicy !== undefined && !external && !hasExternalIps) {
     reject('externalTrafficPolicy', 'call .nodePort() or .loadBalancer()');
   }
   if (spec.clusterIP === 'None' && type !== 'ClusterIP')

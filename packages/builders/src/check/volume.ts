@@ -57,7 +57,7 @@ export function checkSharedSources(sources: SharedSources, path: string, report:
 }
 
 function checkProjection(source: V1VolumeProjection, path: string, report: Report): void {
-  checkOneOf(source, [...(definitionOf('@core.VolumeProjection')?.fields.keys() ?? [])], path, report);
+  checkOneOf(source, [...(definitionOf('@core.VolumeProjection')?.fields.keys() ?? [])], path, report, 'at most one');
   for (const field of ['configMap', 'secret', 'downwardAPI'] as const) {
     const files = source[field];
     if (files) checkFiles(files, `${path}.${field}`, report);

@@ -6,6 +6,7 @@ import type { KindToken } from '../kinds/kind-token.ts';
 import type { Model } from '../kinds/model.ts';
 import { ClusterManifest } from '../manifest.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
+import type { OpenEnumeration } from '../values/open-enumeration.ts';
 
 /** Calls a PriorityClass needs. */
 export type PriorityClassCalls = '.value()';
@@ -50,13 +51,14 @@ class PriorityClassBuilder<M extends PriorityClassCalls = PriorityClassCalls> ex
   }
 
   /** `'Never'` makes pods wait for capacity instead of preempting others. @default 'PreemptLowerPriority' */
-  preemptionPolicy(policy: 'PreemptLowerPriority' | 'Never' | undefined): this {
+  preemptionPolicy<S extends string = never>(
+    policy: 'PreemptLowerPriority' | 'Never' | OpenEnumeration<S> | undefined,
+  ): this {
     return this.with({ preemptionPolicy: policy });
   }
 
   protected override check(object: V1PriorityClass, report: Report): void {
     super.check(object, report);
-    if (object.value === undefined && !this.state.lifted) report('MISSING_CALL', 'value', 'call .value()');
     const system = (object.metadata.name ?? '').startsWith('system-');
     if (!system) checkWhole(object.value, 'value', report, -(2 ** 31), maxValue);
     else if (!systemClasses.includes(object.metadata.name ?? '')) {

@@ -18,7 +18,7 @@ export abstract class CustomResourceBuilder<T extends KubeObject, M extends stri
 > {
   protected static override readonly guardedCalls: GuardedCalls = {};
 
-  /** Sets the whole spec. A later call replaces it. */
+  /** Sets the whole spec. Replaces the earlier value, also an edit's. */
   spec(spec: SpecOf<T>): CustomResourceBuilder<T, Exclude<M, '.spec()'>> {
     const fields = { spec: plainCopy(spec) } as unknown as Partial<T>;
     return this.with(fields) as unknown as CustomResourceBuilder<T, Exclude<M, '.spec()'>>;

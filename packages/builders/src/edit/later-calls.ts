@@ -1,14 +1,15 @@
 /**
- * Invariant `kept-or-rejected`: edits run after all typed calls, which equals the order of the chain unless an edit undoes a later call.
+ * Finds what the typed calls after an edit have set, and which of those calls the edit undoes.
  *
  * `earlier` is what the typed calls had set when the edit was recorded, and `typed` is what all of them set. `before` and `after` are
  * the draft on both sides of the edit.
  */
 import { hasMethod } from '../has-method.ts';
 import { isObject } from '../is-object.ts';
-import { isReplaced, overlaid } from '../overlay.ts';
+import { isReplaced, overlaid, unitedSince } from '../overlay.ts';
 import { ownField, setField } from '../own-field.ts';
 import { canonical } from '../render/canonical.ts';
+import { definitionOf } from '../schema/definitions.ts';
 import { sameJson } from '../syntax/same-json.ts';
 
 export interface Versions {
@@ -16,6 +17,14 @@ export interface Versions {
   readonly typed: unknown;
   readonly before: unknown;
   readonly after: unknown;
+}
+
+export interface UndoneCall {
+  readonly path: readonly string[];
+  /** The value at `path` before the edit. */
+  readonly value: unknown;
+  /** The items, if the calls add to a list. */
+  readonly items?: readonly unknown[];
 }
 
 /** A copy of the parts of `draft` that later calls have set. A copy of the whole draft would double the cost of building it. */
@@ -44,37 +53,51 @@ export function restoreLaterValues(versions: Versions): void {
   }
 }
 
-/** The keys that lead to a value of a later call that the edit has lost. The edit may add to such a value, unless the call replaces it whole. */
-export function undoneCall(versions: Versions): readonly string[] | undefined {
+/** The later calls whose value the edit has lost. The edit may add to such a value, unless the call replaces it whole. */
+export function undoneCalls(versions: Versions, path: readonly string[] = []): UndoneCall[] {
   const { earlier, typed, before, after } = versions;
-  if (typed === earlier || sameJson(before, after)) return undefined;
-  if (Array.isArray(typed) && isReplaced(earlier, typed)) return [];
-  if (!isObject(typed) || Object.keys(typed).length === 0) {
-    const added = Array.isArray(typed) && Array.isArray(earlier) ? addedItems(earlier, typed) : typed;
-    return contains(before, added) && !contains(after, added) ? [] : undefined;
+  if (typed === earlier || sameJson(before, after)) return [];
+  const loses = (value: unknown): boolean => contains(before, value) && !contains(after, value);
+  if (Array.isArray(typed)) {
+    if (isReplaced(earlier, typed)) return [{ path, value: before }];
+    const former: readonly unknown[] = Array.isArray(earlier) ? earlier : [];
+    return loses(addedItems(former, typed)) ? [{ path, value: before, items: namedItems(former, typed) }] : [];
   }
+  if (!isObject(typed) || Object.keys(typed).length === 0) return loses(typed) ? [{ path, value: before }] : [];
   const wholes = overlaid(earlier, typed)?.wholes ?? [];
-  for (const key of Object.keys(typed)) {
+  return Object.keys(typed).flatMap((key) => {
     const field = versionsOf(versions, key);
-    if (wholes.includes(key) && !sameJson(field.before, field.after)) return [key];
-    const keys = undoneCall(field);
-    if (keys !== undefined) return [key, ...keys];
-  }
-  return undefined;
+    const isWhole = wholes.includes(key) && !sameJson(field.before, field.after);
+    return isWhole ? [{ path: [...path, key], value: field.before }] : undoneCalls(field, [...path, key]);
+  });
 }
 
-/** A call that has added no value to a set has repeated one, and nothing tells which. */
+/** The items that the calls have named, also those that the list had already. */
+function namedItems(earlier: readonly unknown[], typed: readonly unknown[]): readonly unknown[] {
+  return (
+    unitedSince(earlier, typed) ?? (typed.some(isObject) ? addedItems(earlier, typed) : typed.slice(earlier.length))
+  );
+}
+
+/** A call that has added no value to a set has repeated one, so the edit must keep them all. */
 function addedItems(earlier: readonly unknown[], typed: readonly unknown[]): readonly unknown[] {
   const added = typed.filter((item) => !earlier.includes(item));
   return added.length > 0 || typed.some(isObject) ? added : typed;
 }
 
-function contains(whole: unknown, part: unknown): boolean {
+/** Whether `whole` has each value of `part`. A variable or a volume with two sources has neither. */
+export function contains(whole: unknown, part: unknown): boolean {
   if (Array.isArray(part))
     return Array.isArray(whole) && part.every((item) => whole.some((one) => contains(one, item)));
-  if (isObject(part))
-    return isObject(whole) && Object.keys(part).every((key) => contains(fieldOf(whole, key), part[key]));
-  return part === undefined || whole === part;
+  if (!isObject(part)) return part === undefined || whole === part;
+  if (!isObject(whole) || (hasTwoSources(whole) && !hasTwoSources(part))) return false;
+  return Object.keys(part).every((key) => contains(fieldOf(whole, key), part[key]));
+}
+
+function hasTwoSources({ name, ...fields }: Readonly<Record<string, unknown>>): boolean {
+  if (name === undefined) return false;
+  const isVolumeSource = (key: string): boolean => definitionOf('@core.Volume')?.fields.has(key) === true;
+  return Boolean(fields['value'] && fields['valueFrom']) || Object.keys(fields).filter(isVolumeSource).length > 1;
 }
 
 function versionsOf({ earlier, typed, before, after }: Versions, key: string): Versions {

@@ -31,7 +31,7 @@ class IngressClassBuilder<M extends IngressClassCalls = IngressClassCalls> exten
     return this.withSpec({ controller }) as never;
   }
 
-  /** Refers to an object with further settings for the controller. */
+  /** Refers to an object with further settings for the controller. Replaces the earlier value, also an edit's. */
   parameters(parameters: V1IngressClassParametersReference | undefined): this {
     if (parameters === undefined) return this;
     return this.withSpec({ parameters: { ...optionsOf(parameters) } });

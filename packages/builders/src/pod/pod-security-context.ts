@@ -4,6 +4,7 @@ import { appended } from '../overlay.ts';
 import { Fluent } from '../fluent.ts';
 import type { V1PodSecurityContext } from '../gen/core/v1.ts';
 import { profileOf, type SecurityProfile, type SeLinux } from './security-context.ts';
+import type { OpenEnumeration } from '../values/open-enumeration.ts';
 
 /**
  * Security settings of a pod.
@@ -50,7 +51,9 @@ export class PodSecurityContext extends Fluent<V1PodSecurityContext> {
   }
 
   /** When ownership of volumes is changed at mount. @default 'Always' */
-  fsGroupChangePolicy(policy: 'OnRootMismatch' | 'Always' | undefined): this {
+  fsGroupChangePolicy<S extends string = never>(
+    policy: 'OnRootMismatch' | 'Always' | OpenEnumeration<S> | undefined,
+  ): this {
     return this.with({ fsGroupChangePolicy: policy });
   }
 
@@ -65,17 +68,17 @@ export class PodSecurityContext extends Fluent<V1PodSecurityContext> {
     return this.with({ sysctls: appended(this.state.fields.sysctls, { name, value }) });
   }
 
-  /** Seccomp profile of all containers. */
+  /** Seccomp profile of all containers. Replaces the earlier value, also an edit's. */
   seccomp(profile: SecurityProfile | undefined): this {
     return this.with({ seccompProfile: profileOf(profile) });
   }
 
-  /** AppArmor profile of all containers. */
+  /** AppArmor profile of all containers. Replaces the earlier value, also an edit's. */
   appArmor(profile: SecurityProfile | undefined): this {
     return this.with({ appArmorProfile: profileOf(profile) });
   }
 
-  /** SELinux label of all containers. */
+  /** SELinux label of all containers. Replaces the earlier value, also an edit's. */
   seLinux(label: SeLinux | undefined): this {
     return this.with({ seLinuxOptions: { ...optionsOf(label) } });
   }

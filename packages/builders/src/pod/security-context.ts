@@ -100,17 +100,17 @@ export class SecurityContext extends Fluent<V1SecurityContext> {
     });
   }
 
-  /** Seccomp profile: which system calls are allowed. */
+  /** Seccomp profile: which system calls are allowed. Replaces the earlier value, also an edit's. */
   seccomp(profile: SecurityProfile | undefined): this {
     return this.with({ seccompProfile: profileOf(profile) });
   }
 
-  /** AppArmor profile. */
+  /** AppArmor profile. Replaces the earlier value, also an edit's. */
   appArmor(profile: SecurityProfile | undefined): this {
     return this.with({ appArmorProfile: profileOf(profile) });
   }
 
-  /** SELinux label. */
+  /** SELinux label. Replaces the earlier value, also an edit's. */
   seLinux(label: SeLinux | undefined): this {
     return this.with({ seLinuxOptions: { ...optionsOf(label) } });
   }

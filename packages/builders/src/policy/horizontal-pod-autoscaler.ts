@@ -45,15 +45,11 @@ class HorizontalPodAutoscalerBuilder<
     });
   }
 
-  /** The workload to scale, as a builder or a reference. A builder that sets `replicas` is rejected. */
+  /** The workload to scale, as a builder or a reference. If the workload sets `replicas`, each apply undoes the scaling, which `lint()` reports. */
   target(target: SelectingWorkload | V2CrossVersionObjectReference): HorizontalPodAutoscaler<Exclude<M, '.target()'>> {
     if (!('unchecked' in target)) return this.withSpec({ scaleTargetRef: { ...target } }) as never;
-    const { apiVersion, kind, metadata, spec } = target.unchecked();
-    const name = metadata.name ?? '';
-    const next = this.withSpec({ scaleTargetRef: { apiVersion, kind, name } });
-    if (spec?.replicas === undefined) return next as never;
-    const message = `${kind} "${name}" sets replicas ${spec.replicas} and would undo the autoscaler; remove .replicas()`;
-    return next.withProblem('REPLICAS_WITH_AUTOSCALER', 'spec.scaleTargetRef', message) as never;
+    const { apiVersion, kind, metadata } = target.unchecked();
+    return this.withSpec({ scaleTargetRef: { apiVersion, kind, name: metadata.name ?? '' } }) as never;
   }
 
   /** The minimum number of replicas. @default 1 */
@@ -83,7 +79,7 @@ class HorizontalPodAutoscalerBuilder<
     return this.withSpec({ metrics: appended(this.specFields.metrics, plainCopy(metric)) });
   }
 
-  /** Limits how fast it scales up and down. Replaces the earlier value. */
+  /** Limits how fast it scales up and down. Replaces the earlier value, also an edit's. */
   behavior(behavior: V2HorizontalPodAutoscalerBehavior | undefined): this {
     return this.withSpec({ behavior: structuredClone(behavior) });
   }
@@ -100,7 +96,7 @@ class HorizontalPodAutoscalerBuilder<
 }
 
 /**
- * A HorizontalPodAutoscaler. `.target()` and `.maxReplicas()` are required. Its target must not set `replicas`.
+ * A HorizontalPodAutoscaler. `.target()` and `.maxReplicas()` are required. Its target should not set `replicas`.
  *
  *     const web = new Deployment('web').container(new Container('app', 'nginx:1.27'));
  *     HorizontalPodAutoscaler.for(web).minReplicas(2).maxReplicas(10).cpu(80)

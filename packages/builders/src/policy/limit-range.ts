@@ -5,7 +5,7 @@ import type { V1LimitRange, V1LimitRangeItem } from '../gen/core/v1.ts';
 import { type GuardedCalls, optionsOf } from '../guard-calls.ts';
 import { NamespacedManifest } from '../manifest.ts';
 import { overlay } from '../overlay.ts';
-import { compareQuantities } from '../values/quantity-value.ts';
+import { compareQuantities, type QuantityValue } from '../values/quantity-value.ts';
 import { type Amounts, withAmounts } from './amounts.ts';
 
 /** The bounds of a claim's `storage`, or of other resources. */
@@ -95,11 +95,7 @@ export class LimitRange extends NamespacedManifest<V1LimitRange> {
 }
 
 function checkItem(item: V1LimitRangeItem, path: string, report: Report): void {
-  checkQuantities(item.maxLimitRequestRatio ?? {}, `${path}.maxLimitRequestRatio`, report);
-  const lists = ascending.map((list) => ({
-    list,
-    amounts: checkQuantities(item[list] ?? {}, `${path}.${list}`, report),
-  }));
+  const lists = ascending.map((list) => ({ list, amounts: amountsOf(item[list] ?? {}, `${path}.${list}`) }));
   for (const [index, { list, amounts }] of lists.entries()) {
     for (const [name, amount] of amounts) {
       const smaller = lists
@@ -110,4 +106,9 @@ function checkItem(item: V1LimitRangeItem, path: string, report: Report): void {
       report('QUANTITY', `${path}.${list}.${name}`, message);
     }
   }
+}
+
+/** The API server accepts a negative bound. The check of the definitions reports a value that is no quantity. */
+function amountsOf(bounds: Readonly<Record<string, string>>, path: string): ReadonlyMap<string, QuantityValue> {
+  return checkQuantities(bounds, path, () => {});
 }

@@ -1,6 +1,7 @@
 /** PodDisruptionBudget: how many pods a drain or an upgrade may evict concurrently. */
 import type { Report } from '../builder-error.ts';
 import { checkSelector } from '../check/label-syntax.ts';
+import { type NameRule, pathSegment } from '../check/names.ts';
 import { checkPodCount } from '../check/rolling-update.ts';
 import type { V1PodDisruptionBudget } from '../gen/policy/v1.ts';
 import type { Model } from '../kinds/model.ts';
@@ -10,6 +11,7 @@ import type { SelectingWorkload } from '../workload/selecting-workload.ts';
 import { attempt, type GuardedCalls } from '../guard-calls.ts';
 import type { Percentage } from '../values/percentage.ts';
 import { selectorLimits, selectsAll } from '../limits/selector-limits.ts';
+import type { OpenEnumeration } from '../values/open-enumeration.ts';
 
 /** A number of pods, or a percentage of them. */
 export type PodCount = number | `${number}%`;
@@ -49,7 +51,7 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
     });
   }
 
-  /** Selects the pods; `{}` selects all pods of the namespace. Replaces the earlier value. */
+  /** Selects the pods; `{}` selects all pods of the namespace, and a budget without a selector none. Replaces the earlier value, also an edit's. */
   selector(selector: SelectorLike | undefined): this {
     const stored = selectorOf(selector);
     const next = this.withSpec({ selector: stored });
@@ -71,17 +73,22 @@ export class PodDisruptionBudget extends NamespacedManifest<V1PodDisruptionBudge
   }
 
   /** `'AlwaysAllow'` allows the eviction of unready pods. @default 'IfHealthyBudget' */
-  unhealthyPodEvictionPolicy(policy: 'IfHealthyBudget' | 'AlwaysAllow' | undefined): this {
+  unhealthyPodEvictionPolicy<S extends string = never>(
+    policy: 'IfHealthyBudget' | 'AlwaysAllow' | OpenEnumeration<S> | undefined,
+  ): this {
     return this.withSpec({ unhealthyPodEvictionPolicy: policy });
+  }
+
+  protected override get nameRule(): NameRule {
+    return pathSegment;
   }
 
   protected override check(object: V1PodDisruptionBudget, report: Report): void {
     super.check(object, report);
     const { selector, minAvailable, maxUnavailable } = object.spec ?? {};
     checkSelector(selector, 'spec.selector', report);
-    const { lifted } = this.state; // the API server accepts an empty spec
-    if (selector === undefined && !lifted) report('MISSING_CALL', 'spec.selector', 'call .selector()');
-    if (minAvailable === undefined && maxUnavailable === undefined && !lifted) {
+    // The API server accepts a budget without a number, which then blocks each drain.
+    if (minAvailable === undefined && maxUnavailable === undefined && !this.state.lifted) {
       report('MISSING_CALL', 'spec', 'call .minAvailable() or .maxUnavailable()');
     }
     if (minAvailable !== undefined && maxUnavailable !== undefined) {

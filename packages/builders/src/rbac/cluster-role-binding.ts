@@ -39,19 +39,19 @@ class ClusterRoleBindingBuilder<M extends ClusterRoleBindingCalls = ClusterRoleB
 
   /** Adds a service account; a builder needs a namespace of its own, or one given here. */
   serviceAccount(account: string | AccountRef | undefined, namespace?: Named): this {
-    if (account === undefined) return this;
+    if (account === undefined || account === '') return this;
     return this.withSubject(accountSubject(account, namespace));
   }
 
   /** Adds a user. */
   user(name: string | undefined): this {
-    if (name === undefined) return this;
+    if (name === undefined || name === '') return this;
     return this.withSubject(identitySubject('User', name));
   }
 
   /** Adds a group. */
   group(name: string | undefined): this {
-    if (name === undefined) return this;
+    if (name === undefined || name === '') return this;
     return this.withSubject(identitySubject('Group', name));
   }
 

@@ -49,7 +49,7 @@ export abstract class JobWorkload<T extends KubeObject, M extends string> extend
     return this.withJob({ completionMode: 'Indexed' });
   }
 
-  /** Rules for exit codes and pod conditions; the first match applies. Replaces the earlier value. Needs restart policy Never. */
+  /** Rules for exit codes and pod conditions; the first match applies. Replaces the earlier value, also an edit's. Needs restart policy Never. */
   podFailurePolicy(rules: readonly V1PodFailurePolicyRule[] | undefined): this {
     if (rules === undefined) return this;
     return this.withJob({ podFailurePolicy: { rules: structuredClone(listOf(rules)) } });

@@ -1,0 +1,56 @@
+/**
+ * Invariant `kept-or-rejected`: edits run after all typed calls, so they also see what later calls add. If an edit undoes a later call,
+ * that call is repeated after the edit.
+ */
+import { canonical } from '../render/canonical.ts';
+import { sameJson } from '../syntax/same-json.ts';
+import type { Edit } from './edit.ts';
+import { laterParts, restoreLaterValues, type UndoneCall, undoneCalls } from './later-calls.ts';
+import type { MergeNode } from './merge-node.ts';
+import { repeatCall, withholdLostItems } from './repeat-call.ts';
+
+/** What the replay needs of a builder. */
+export interface Chain<T> {
+  readonly edits: readonly Edit<T>[];
+  /** What all typed calls have set. */
+  readonly typed: Partial<T>;
+  /** Returns a new draft, as it is before the first edit. */
+  readonly start: () => T;
+  readonly mergeRoot: () => MergeNode;
+}
+
+/** Few chains have an edit that undoes a call. Only those start again, and pay for a copy of the draft before each edit. */
+export function replayEdits<T extends object>(chain: Chain<T>): T {
+  let draft = chain.start();
+  for (const edit of chain.edits) {
+    const { after, undone } = outcomeOf(edit, chain.typed, draft);
+    if (undone.length > 0) return chain.edits.reduce((one, next) => runAndRepeat(next, chain, one), chain.start());
+    draft = after;
+  }
+  return draft;
+}
+
+/** A first run shows which items the edit loses. The second runs without them, so that it leaves no changed copy of them behind. */
+function runAndRepeat<T extends object>(edit: Edit<T>, { typed, mergeRoot }: Chain<T>, draft: T): T {
+  const trial = outcomeOf(edit, typed, canonical(draft));
+  if (trial.undone.length === 0) return trial.after;
+  const before = laterParts(edit.fields, typed, draft);
+  for (const call of trial.undone) withholdLostItems(call, draft, trial.after, mergeRoot());
+  const { after, undone } = outcomeOf(edit, typed, draft, before);
+  for (const call of undone) repeatCall(call, after, mergeRoot());
+  return after;
+}
+
+function outcomeOf<T extends object>(
+  { run, fields: earlier }: Edit<T>,
+  typed: Partial<T>,
+  draft: T,
+  laterPartsBefore?: unknown,
+): { readonly after: T; readonly undone: readonly UndoneCall[] } {
+  if (earlier === typed) return { after: run(draft) ?? draft, undone: [] };
+  const before = laterPartsBefore ?? laterParts(earlier, typed, draft);
+  const after = run(draft) ?? draft;
+  if (sameJson(before, laterParts(earlier, typed, after))) return { after, undone: [] };
+  restoreLaterValues({ earlier, typed, before, after });
+  return { after, undone: undoneCalls({ earlier, typed, before, after: laterParts(earlier, typed, after) }) };
+}

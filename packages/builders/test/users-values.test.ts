@@ -1,0 +1,122 @@
+/** Invariant `accepted-builds` for single values that users write. `npm run lab -- sim values` asks an API server about many more. */
+import {
+  Container,
+  DaemonSet,
+  Deployment,
+  HorizontalPodAutoscaler,
+  Ingress,
+  IngressRule,
+  Job,
+  type KubeObject,
+  type Manifestable,
+  manifests,
+  NetworkPolicy,
+  PersistentVolumeClaim,
+  PodDisruptionBudget,
+  Probe,
+  RoleBinding,
+  Service,
+  ServiceAccount,
+  StatefulSet,
+} from '@k8sop/builders';
+import { describe, expect, it } from 'vitest';
+import { codesOf } from './problem-codes.ts';
+
+interface Builder {
+  toJSON(): object;
+}
+
+const app = new Container('app', 'app:1');
+const web = new Deployment('web').container(app);
+const claim = new PersistentVolumeClaim('data', '1Gi');
+const withPod = (spec: object) => web.merge({ spec: { template: { spec } } });
+
+it.each<[string, (name: string | undefined) => Builder]>([
+  ['.namespace()', (name) => web.namespace(name)],
+  ['.serviceAccount()', (name) => web.serviceAccount(name)],
+  ['a second .serviceAccount()', (name) => web.serviceAccount('web').serviceAccount(name)],
+  ['.priorityClass()', (name) => web.priorityClass(name)],
+  ['.imagePullSecret()', (name) => web.imagePullSecret(name)],
+  ['.imagePullSecret() of an account', (name) => new ServiceAccount('a').imagePullSecret('a').imagePullSecret(name)],
+  ['.ingressClass()', (name) => new Ingress('a').defaultBackend('web', 80).ingressClass(name)],
+  ['.serviceName()', (name) => new StatefulSet('db').container(app).serviceName(name as string)],
+  ['.envAllFromSecret()', (name) => app.envAllFromSecret(name as string)],
+  ['.user()', (name) => new RoleBinding('a', 'a').user(name)],
+])("%s treats the name '' as undefined", (_, build) => {
+  expect(build('').toJSON()).toStrictEqual(build(undefined).toJSON());
+});
+
+it("keeps the '' of .storageClass(), which means no class", () => {
+  expect(claim.storageClass('').toJSON().spec?.storageClassName).toBe('');
+});
+
+it("keeps an empty name in a builder with an edit, so that an earlier release's pods do not restart", () => {
+  expect(withPod({ priority: 0 }).priorityClass('').toJSON().spec?.template.spec?.priorityClassName).toBe('');
+});
+
+it.each<[string, Builder]>([
+  ['hostPort: 0', app.port(80, { hostPort: 0 })],
+  ['a probe period of 0', app.readinessProbe(Probe.tcp(80).period(0))],
+  ['a pull secret with a capital', withPod({ imagePullSecrets: [{ name: 'Registry' }] })],
+  ['an empty projection', withPod({ volumes: [{ name: 'a', projected: { sources: [{}] } }] })],
+  ['a host without paths', new Ingress('a').rule(new IngressRule().host('a.example'))],
+  [
+    'externalTrafficPolicy with externalIPs',
+    new Service('a').port(80).set('spec.externalIPs', ['192.0.2.1']).externalTrafficLocal(),
+  ],
+  ['an empty dataSource', claim.merge({ spec: { dataSource: {} } })],
+  [
+    'an empty podFailurePolicy and selector',
+    new Job('a').container(app).merge({ spec: { podFailurePolicy: {}, selector: {} } }),
+  ],
+  [
+    'unused options of a rolling update',
+    new DaemonSet('a').container(app).updateStrategy('OnDelete').set('spec.updateStrategy.rollingUpdate.maxSurge', ''),
+  ],
+])('accepts %s', (_, builder) => {
+  expect(codesOf(builder)).toEqual([]);
+});
+
+it('rejects a dataSource without a kind, which the API server would drop', () => {
+  expect(codesOf(claim.merge({ spec: { dataSource: { name: 'backup' } } }))).toEqual(['REQUIRED']);
+});
+
+it('accepts egress: [] in a policy that limits only ingress, and leaves egress open', () => {
+  const { spec } = new NetworkPolicy('db')
+    .denyAllIngress()
+    .merge({ spec: { egress: [] } })
+    .toJSON();
+  expect(spec?.policyTypes).toEqual(['Ingress']);
+});
+
+describe('only lint() reports', () => {
+  const probed = new Deployment('web').container(app.readinessProbe(Probe.tcp('http')));
+  const fixed = web.replicas(2);
+
+  it.each<[string, (Builder & Manifestable<KubeObject>)[]]>([
+    ['probe-port', [probed]],
+    ['replicas-with-autoscaler', [fixed, HorizontalPodAutoscaler.for(fixed).maxReplicas(3)]],
+    ['budget-selects-nothing', [new PodDisruptionBudget('a').minAvailable(1)]],
+  ])('%s', (rule, builders) => {
+    expect(builders.flatMap(codesOf)).toEqual([]);
+    expect(manifests(...builders).lint()).toContainEqual(expect.objectContaining({ rule }));
+  });
+});
+
+describe('.restricted()', () => {
+  const root = { runAsUser: 0, runAsNonRoot: false };
+
+  it('allows user 0 only with hostUsers: false', () => {
+    expect(codesOf(withPod({ hostUsers: false, securityContext: root }).restricted())).toEqual([]);
+    expect(codesOf(withPod({ hostUsers: true, securityContext: root }).restricted())).toContain('RESTRICTED');
+  });
+
+  it('still sets runAsNonRoot with hostUsers: false', () => {
+    const { spec } = withPod({ hostUsers: false }).restricted().toJSON();
+    expect(spec?.template.spec?.securityContext?.runAsNonRoot).toBe(true);
+  });
+
+  it.each(['net.ipv4.tcp_slow_start_after_idle', 'net.ipv4.tcp_notsent_lowat'])('allows the sysctl %s', (name) => {
+    expect(codesOf(withPod({ securityContext: { sysctls: [{ name, value: '1' }] } }).restricted())).toEqual([]);
+  });
+});
