@@ -28,6 +28,8 @@ interface ControlPlaneOptions {
   readonly controllers?: boolean;
   /** Beyond those that are on by default. */
   readonly admissionPlugins?: readonly string[];
+  /** Turns on the beta and alpha features of the API server, so that it drops no field of theirs. */
+  readonly allFeatures?: boolean;
   /** Such as `1.30.3`. @default selectedKubernetes() */
   readonly version?: string | undefined;
 }
@@ -49,7 +51,12 @@ export class ControlPlane implements AsyncDisposable {
   /** Resolves when the API server is ready. */
   static async start(
     limit: AbortSignal,
-    { controllers = true, admissionPlugins = [], version = selectedKubernetes() }: ControlPlaneOptions = {},
+    {
+      controllers = true,
+      admissionPlugins = [],
+      allFeatures = false,
+      version = selectedKubernetes(),
+    }: ControlPlaneOptions = {},
   ): Promise<ControlPlane> {
     usePrograms(version === undefined ? names : ['etcd']);
     const servers = version === undefined ? '' : serverPrograms(version);
@@ -94,6 +101,7 @@ export class ControlPlane implements AsyncDisposable {
       'token-auth-file': 'tokens.csv',
       'authorization-mode': 'RBAC',
       ...(admissionPlugins.length > 0 && { 'enable-admission-plugins': admissionPlugins.join() }),
+      ...(allFeatures && { 'feature-gates': 'AllAlpha=true,AllBeta=true', 'runtime-config': 'api/all=true' }),
     });
     try {
       const ca = await readWhenThere(join(directory, 'certificates/apiserver.crt'), signal);
