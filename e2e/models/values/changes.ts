@@ -11,7 +11,7 @@ export interface Change {
   readonly description: string;
   /** Changes of one group probably have one cause. */
   readonly group: string;
-  build(): Builder;
+  readonly build: () => Builder;
 }
 
 /** A field, an item or an entry that a subject has or could have. */
