@@ -24,8 +24,7 @@ import {
 
 afterAll(removeDirectories);
 
-async function smallStore(): Promise<{ directory: string; content: Content }> {
-  const directory = newDirectory();
+async function writeFirstTerm(directory: string): Promise<void> {
   await using store = await openStore(directory);
   await store.saveCluster({ clusterId: 'c1', generation: 1 }, { signal });
   await store.saveHardState({ term: 1, vote: 1, promiseMs: 150 }, { signal });
@@ -34,6 +33,13 @@ async function smallStore(): Promise<{ directory: string; content: Content }> {
   await using sink = await store.createSnapshot(meta, { signal });
   await sink.write(Buffer.from('state after two commands'), { signal });
   await sink.finish({ signal });
+}
+
+/** It was restarted once, so LevelDB has a table beside its `*.log` file. */
+async function smallStore(): Promise<{ directory: string; content: Content }> {
+  const directory = newDirectory();
+  await writeFirstTerm(directory);
+  await using store = await openStore(directory);
   await store.saveHardState({ term: 2, vote: 2, promiseMs: 150 }, { signal });
   await store.append({ truncateFrom: 3, entries: [entry(3, 2), entry(4, 2)], commit: 3 }, { signal });
   return { directory, content: await contentOf(store) };
@@ -47,6 +53,10 @@ const files = filesIn(directory).map((path) => ({
 
 // Invariant `whole-log`.
 describe('a flipped bit', () => {
+  it('is also tried in a table', () => {
+    expect(files.filter(({ name }) => name.endsWith('.ldb'))).toHaveLength(1);
+  });
+
   it.each(files)(
     'in $name ($sizeBytes bytes) changes nothing or is detected',
     { timeout: 120_000 },
