@@ -33,7 +33,9 @@ export function assertNotRounded(json: string): void {
   if (rounded.size === 0 || !hasRounded(json)) return;
   const path = locate(JSON.parse(json), '').replace(/^\./, '');
   const problem = `${path} would be written rounded: it has the digits of an integer above 2^53 that was rounded when it was read`;
-  throw new RuntimeError('INTEGER_ROUNDED', `${problem}; leave the field out, or declare that integer as a string`);
+  const remedy =
+    'leave the field out, or store that integer as a string: declare its field as one, or put it in quotes inside a Raw() field';
+  throw new RuntimeError('INTEGER_ROUNDED', `${problem}; ${remedy}`);
 }
 
 function hasRounded(json: string): boolean {

@@ -60,12 +60,13 @@ describe('a rule', () => {
   });
 
   it.each([
-    [{ on: ['UPDATE'] }, true],
-    [{ on: ['UPDATE'], subresources: [] }, false],
-    [{ on: ['CREATE'] }, false],
-  ] as const)('that validates Pods with %j gets ephemeral containers: %s', async (options, expected) => {
+    [{ on: ['UPDATE'] }, ['pods/ephemeralcontainers', 'pods/resize']],
+    [{ on: ['UPDATE'], subresources: ['ephemeralcontainers'] }, ['pods/ephemeralcontainers']],
+    [{ on: ['UPDATE'], subresources: [] }, []],
+    [{ on: ['CREATE'] }, []],
+  ] as const)('that validates Pods with %j also gets %j', async (options, expected) => {
     const bundle = await Operator.for(Pod).validate(Pod, options, admit).manifests();
-    expect(bundle.toYAML().includes('pods/ephemeralcontainers')).toBe(expected);
+    expect(bundle.toYAML().match(/pods\/(ephemeralcontainers|resize)/g) ?? []).toEqual(expected);
   });
 });
 

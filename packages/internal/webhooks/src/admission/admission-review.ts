@@ -18,6 +18,8 @@ export interface ReviewRequest {
   readonly subResource?: string;
   readonly namespace?: string;
   readonly userInfo?: { readonly username?: string; readonly groups?: readonly string[] };
+  /** Not sent by the API server: restores the request's integers above 2^53 in JSON that was derived from its objects. */
+  readonly withDigits?: (json: string) => string;
 }
 
 /** `response` of an AdmissionReview, without its `uid`. */
@@ -82,7 +84,7 @@ export function admissionRoute(admit: Decide): Route {
     if (typeof uid !== 'string' || !isVersionedObject(object) || (old !== undefined && !isVersionedObject(old))) {
       return { code: 400, body: 'expected an AdmissionReview with request.uid and request.object' };
     }
-    const verdict = await admit({ ...(request as ReviewRequest), object });
+    const verdict = await admit({ ...(request as ReviewRequest), object, withDigits: review.withDigits });
     // Digits are single bytes, so the patch needs no decoding from UTF-8.
     const patch = verdict.patch && btoa(review.withDigits(atob(verdict.patch)));
     const response = { uid, ...verdict, patch };

@@ -23,7 +23,7 @@ export interface WebhookOptions<On extends Operation = Operation> {
   readonly on: readonly On[];
   /**
    * Also intercepts the updates of these subresources, such as `ephemeralcontainers`, which `kubectl debug` writes. `on` must list
-   * `UPDATE`. @default `ephemeralcontainers` for a validator of Pod updates, otherwise none
+   * `UPDATE`. @default `ephemeralcontainers` and `resize` for a validator of Pod updates, otherwise none
    */
   readonly subresources?: readonly Subresource[];
   /** Label selector of the objects, such as `'example.com/inject=true'`. An update matches if its old or its new object does. @default all */
@@ -170,12 +170,11 @@ export function admissionRule(
   const timeoutSeconds = parseDuration(timeout, `.${type}(${kind.kind}): timeout`) / 1_000;
   const isInRange = Number.isInteger(timeoutSeconds) && timeoutSeconds >= 1 && timeoutSeconds <= 30;
   check('timeout', isInRange, "must be whole seconds from '1s' to '30s'");
-  // `kubectl debug` adds a container through a subresource.
+  // Subresources change a pod's spec too: `kubectl debug` adds a container, and a resize changes the resources.
   const validatesPodUpdates = !isMutation && whole.includes('ephemeralcontainers') && on.includes('UPDATE');
-  const isDebugChecked = validatesPodUpdates && rest.subresources === undefined;
   return {
     ...rest,
-    ...(isDebugChecked && { subresources: ['ephemeralcontainers'] }),
+    ...(validatesPodUpdates && { subresources: rest.subresources ?? ['ephemeralcontainers', 'resize'] }),
     type,
     kind,
     failurePolicy,

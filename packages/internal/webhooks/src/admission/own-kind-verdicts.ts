@@ -9,6 +9,7 @@ import { conversionFailureOf, incompleteAnnotation } from '../conversion-annotat
 import type { Converter, VersionedObject } from '../conversion/converter.ts';
 import { memberOf } from '../json-object.ts';
 import { defaultedStored, filled, withDefaultedPrevious, withDefaulters } from './defaulting.ts';
+import { assertExactPatch } from './exact-patch.ts';
 import { verdictOf } from './findings.ts';
 import { jsonPatch } from './json-patch.ts';
 import type { WebhookSpec } from './webhook-needs.ts';
@@ -63,6 +64,7 @@ export async function applyDefaults(review: ReviewRequest, context: AdmissionCon
     metadata: { labels, annotations },
   });
   const patch = jsonPatch(writable(review.object), writable(converter.convert(object, review.object.apiVersion)));
+  assertExactPatch(patch, review);
   // The conversion of an incomplete object loses the values that `up` combines with a missing one.
   return patch.some(({ op, path }) => op !== 'add' && path.startsWith('/spec')) && isInvalid()
     ? allowed

@@ -10,10 +10,12 @@ import { unknownFields } from '@k8sop/builders/internal/schema';
 import type { KubeObject } from '@k8sop/runtime';
 import { conversionFailureOf } from '../conversion-annotations.ts';
 import type { VersionedObject } from '../conversion/converter.ts';
+import { hasLargeIntegers } from '../exact-json.ts';
 import { copyOf } from '../json-object.ts';
 import { type HandlerPorts, requestOf } from './admission-handlers.ts';
 import { allowed, denied, patched, type ReviewRequest, type Verdict } from './admission-review.ts';
 import type { AdmissionRule } from './admission-rule.ts';
+import { assertExactPatch } from './exact-patch.ts';
 import { verdictOf } from './findings.ts';
 import { jsonPatch } from './json-patch.ts';
 import { type Shape, shapeOfKind } from './shape.ts';
@@ -59,6 +61,7 @@ export function ruleDecision(
       return withoutRepeats(original, copyOf(draft), shape) as VersionedObject; // builders become JSON
     };
     const result = await mutated(object);
+    if (hasLargeIntegers(JSON.stringify(result))) assertExactPatch(jsonPatch(object, result), review);
     if (serverResult === undefined) return { ...allowed, object: result };
 
     const comesBack = rule.reinvocationPolicy === 'IfNeeded' || rule.on.includes('UPDATE');
