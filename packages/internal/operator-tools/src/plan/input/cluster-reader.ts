@@ -1,5 +1,5 @@
 /** Copies what an operator needs from a cluster. It can only read. */
-import { groupOf, isCustom } from '@k8sop/builders/internal';
+import { groupOf, isCustom, nestsDeeperThan } from '@k8sop/builders/internal';
 import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import * as builtIn from '@k8sop/builders/kinds';
 import { CustomResourceDefinition, Deployment, Namespace, Role, StatefulSet } from '@k8sop/builders/kinds';
@@ -21,6 +21,8 @@ import { distinct } from './snapshot-file.ts';
 import type { Coverage, Snapshot } from './snapshot.ts';
 
 const pageSize = 500;
+/** That of the embedded API server, on which a plan runs. A real one stores 10,000 levels, which overflow Node's stack. */
+const maxNesting = 1_000;
 
 type ReadOnlyClient = Pick<KubeClient, 'listPage' | 'get' | 'servedVersions'> &
   Partial<Pick<HttpKubeClient, 'serverVersion'>>;
@@ -190,7 +192,16 @@ export class ClusterReader {
         }
       }
     }
+    this.#assertNesting(kind, objects);
     return { objects, coverage: { kind: groupKind(kind), namespaces, names, result } };
+  }
+
+  #assertNesting({ kind }: ResourceKind, objects: readonly KubeObject[]): void {
+    const { metadata } = objects.find((object) => nestsDeeperThan(maxNesting, object)) ?? {};
+    if (metadata === undefined) return;
+    const place = `${kind} ${[metadata.namespace, metadata.name].filter(Boolean).join('/')} in ${this.#options.source}`;
+    const fix = 'flatten or delete it, or use --from with a file that lacks it';
+    throw new RuntimeError('PLAN_FAILED', `${place} is nested beyond the limit of ${maxNesting} levels; ${fix}`);
   }
 
   async #read(kind: ResourceKind, namespace: string | undefined, name: string | undefined): Promise<KubeObject[]> {
