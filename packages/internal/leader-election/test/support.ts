@@ -1,7 +1,6 @@
 /** Entry `@k8sop/leader-election/test-support`: groups of nodes, and private names, for the tests of the packages above. */
 export { MembershipConfigMap } from '../src/raft/bootstrap/membership-config-map.ts';
 export { raftReadiness, startHoldMs } from '../src/raft/main-thread/raft-readiness.ts';
-export { managerWarnings, startupWarnings } from '../src/raft/main-thread/startup-warnings.ts';
 export type { StatefulSetState } from '../src/raft/membership/wanted-replicas.ts';
 export type { NodeReport } from '../src/raft/protocol/node-report.ts';
 export { listedIds } from '../src/raft/protocol/raft-settings.ts';

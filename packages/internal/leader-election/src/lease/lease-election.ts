@@ -44,17 +44,17 @@ interface Choices {
 export class LeaseElection implements Election {
   /** `k8sop-manifests check` reports the discarded calls of a class with this mark. Never present at run time. */
   declare protected readonly '~immutable': true;
-  readonly #choices: Choices;
+  #choices: Choices;
 
   /** @param name of the Lease. @throws RuntimeError `OPTION_INVALID`. */
-  constructor(name: string, choices: Omit<Choices, 'name'> = {}) {
+  constructor(name: string) {
     if (!isDnsSubdomain(name)) {
       throw new RuntimeError(
         'OPTION_INVALID',
         `LeaseElection: "${name}" is not a valid Lease name: use at most 253 of a-z, 0-9, "-" and "."`,
       );
     }
-    this.#choices = { ...choices, name };
+    this.#choices = { name };
   }
 
   /**
@@ -65,7 +65,7 @@ export class LeaseElection implements Election {
    * const election = new LeaseElection('webapp').namespace('operators');
    */
   namespace(namespace: string): LeaseElection {
-    return new LeaseElection(this.#choices.name, { ...this.#choices, namespace });
+    return this.#with({ namespace });
   }
 
   /**
@@ -85,7 +85,7 @@ export class LeaseElection implements Election {
         `LeaseElection: .duration(${JSON.stringify(duration)}) must be whole seconds from '3s' to '1h'`,
       );
     }
-    return new LeaseElection(this.#choices.name, { ...this.#choices, leaseSeconds });
+    return this.#with({ leaseSeconds });
   }
 
   get name(): string {
@@ -110,6 +110,12 @@ export class LeaseElection implements Election {
     });
     void election.run();
     return election;
+  }
+
+  #with(change: Partial<Choices>): LeaseElection {
+    const next = new LeaseElection(this.name);
+    next.#choices = { ...this.#choices, ...change };
+    return next;
   }
 }
 

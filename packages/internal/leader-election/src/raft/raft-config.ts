@@ -13,6 +13,8 @@ import { readRaftEnvironment } from '../env.ts';
 import { assertSettings } from './main-thread/assert-settings.ts';
 import type { RaftSettings } from './protocol/raft-settings.ts';
 
+const defaultPort = 8080;
+
 interface Choices {
   readonly clusterName: string;
   readonly ordinal?: number;
@@ -43,17 +45,17 @@ interface Choices {
 export class RaftConfig implements Election {
   /** `k8sop-manifests check` reports the discarded calls of a class with this mark. Never present at run time. */
   declare protected readonly '~immutable': true;
-  readonly #choices: Choices;
+  #choices: Choices;
 
   /**
    * Describes the Raft cluster `clusterName`, whose membership ConfigMap is `raft-<clusterName>`. A deployed cluster must keep its name.
    */
-  constructor(clusterName: string, choices: Omit<Choices, 'clusterName'> = {}) {
+  constructor(clusterName: string) {
     // A dot is allowed wherever a dash is.
     if (!namePatterns.dnsLabel.test(clusterName.replaceAll('.', '-')) || clusterName.length > 200) {
       throw invalid(`clusterName "${clusterName}" is not a valid name: use at most 200 of a-z, 0-9, "-" and "."`);
     }
-    this.#choices = { ...choices, clusterName };
+    this.#choices = { clusterName };
   }
 
   /**
@@ -270,8 +272,9 @@ export class RaftConfig implements Election {
    * service
    */
   needs(): ElectionNeeds {
-    const { clusterName: name, namespace, serviceName: service, port = 8080, tls } = this.#choices;
-    const { clusterDomain = 'cluster.local', certificates = tls === undefined ? 'managed' : 'secret' } = this.#choices;
+    const { clusterName: name, namespace, serviceName: service, port = defaultPort, tls } = this.#choices;
+    const { certificates = tls === undefined ? 'managed' : 'secret' } = this.#choices;
+    const clusterDomain = this.#choices.clusterDomain ?? clusterDomainFrom(''); // this machine's resolv.conf is not the pod's
     if (service === undefined)
       throw invalid('call .serviceName(…) with a name for the headless Service of the replicas');
     return { by: 'raft', name, namespace, service, port, clusterDomain, tls, certificates };
@@ -315,7 +318,7 @@ export class RaftConfig implements Election {
       namespace: choices.namespace ?? environment.namespace,
       clusterDomain: environment.clusterDomain ?? choices.clusterDomain ?? clusterDomainFrom(environment.resolvConf),
       host: choices.host ?? (hasTlsChoice ? undefined : loopbackHost(peers, ordinal)),
-      port: environment.port ?? choices.port ?? ownPort(peers, ordinal) ?? 8080,
+      port: environment.port ?? choices.port ?? ownPort(peers, ordinal) ?? defaultPort,
       dataDir: environment.dataDir ?? choices.dataDir,
       onCorruptStorage: choices.onCorruptStorage ?? 'rejoin',
       tls: choices.tls ?? tlsIn(environment.tlsDir),
@@ -342,8 +345,9 @@ export class RaftConfig implements Election {
   }
 
   #with(change: Partial<Choices>): RaftConfig {
-    const { clusterName, ...choices } = { ...this.#choices, ...change };
-    return new RaftConfig(clusterName, choices);
+    const next = new RaftConfig(this.name);
+    next.#choices = { ...this.#choices, ...change };
+    return next;
   }
 }
 

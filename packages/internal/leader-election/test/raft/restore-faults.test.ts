@@ -2,27 +2,12 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspectDataDirectory } from '@k8sop/raft-level';
-import { StatusError } from '@k8sop/runtime';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { tokenOf } from '../../src/lease-gate.ts';
 import { NodeGroup } from './node-group.ts';
-import { type Interceptor, RestorableCluster } from './restorable-cluster.ts';
-
-/** `read` and `cancel` are the requests that decide on a sealed storage. */
-const steps = ['stage', 'confirm', 'seal', 'swap', 'read', 'cancel', 'unseal', 'start'] as const;
-const moments = steps.flatMap((step) => [`before ${step}`, `after ${step}`]);
-/** A late swap times out, and reaches the API server at a later moment, also after a crash. */
-const lateFates = ['before read', 'after read', 'after cancel', 'after unseal', 'after start'].map(
-  (moment) => `lands ${moment}`,
-);
-const failedFates = ['is lost', ...lateFates];
-const fates = ['succeeds', 'loses its response', ...failedFates];
-
-interface Faults {
-  readonly crash: string;
-  readonly swap: string;
-}
+import { RestorableCluster } from './restorable-cluster.ts';
+import { failedFates, fates, type Faults, moments, restoreInjector } from './restore-injector.ts';
 
 /** The fates of the swap that let a restore get as far as the crash. */
 function faultsWith(crash: string): fc.Arbitrary<Faults> {
@@ -43,47 +28,6 @@ const restoreCases = [
 /** A recovery takes the same steps, and needs three nodes. */
 const recoveryCases = await draw(fc.subarray(restoreCases, { minLength: 6, maxLength: 6 }));
 
-const timeout = new StatusError('the request timed out', { code: 504, reason: 'Timeout' });
-
-/** Resolves `crashed` at the moment of the crash. The step that was running then never returns. */
-function injector({ crash, swap }: Faults): { intercept: Interceptor; crashed: Promise<void> } {
-  const crashed = Promise.withResolvers<void>();
-  const seen = new Set<string>();
-  let lateSwap: (() => Promise<unknown>) | undefined;
-  const stepOf = (method: string, args: readonly unknown[]): string => {
-    const body = JSON.stringify(args[2] ?? '');
-    if (method === 'describe') return seen.has('after stage') ? 'confirm' : '';
-    if (method === 'jsonPatch' && seen.has('after seal')) return body.includes('cancelledRestore') ? 'cancel' : 'swap';
-    if (method === 'get') return seen.has('after seal') && JSON.stringify(args[0]).includes('configmaps') ? 'read' : '';
-    return method === 'start' && !seen.has('after seal') ? '' : method;
-  };
-  const reach = async (moment: string): Promise<void> => {
-    if (seen.has(moment)) return;
-    seen.add(moment);
-    if (swap === `lands ${moment}`) await lateSwap?.().catch(() => {}); // rejected once the restore is cancelled
-    if (crash !== moment) return;
-    crashed.resolve();
-    await new Promise(() => {});
-  };
-  const sendSwap = async (run: () => Promise<unknown>, args: readonly unknown[]): Promise<unknown> => {
-    if (swap === 'succeeds') return await run();
-    if (swap === 'loses its response') await run();
-    (args[3] as { signal: AbortSignal }).signal = new AbortController().signal; // a request in flight outlives its process
-    lateSwap = run;
-    throw timeout;
-  };
-  const intercept: Interceptor = async (method, run, args) => {
-    const step = stepOf(method, args);
-    const isFirstSwap = step === 'swap' && !seen.has('before swap') && !seen.has(crash); // a repeated command meets no fault
-    await reach(`before ${step}`);
-    const result = isFirstSwap ? sendSwap(run, args) : run();
-    await Promise.allSettled([result]);
-    await reach(`after ${step}`);
-    return await result;
-  };
-  return { intercept, crashed: crashed.promise };
-}
-
 /** The uuids of the storage in use and of the quarantined ones. */
 async function uuidsIn(directory: string): Promise<unknown[]> {
   const quarantined = (await readdir(directory)).filter((name) => name.startsWith('corrupt-'));
@@ -98,7 +42,7 @@ async function runUnder(
   ordinal: number,
   backup?: Buffer,
 ): Promise<boolean | undefined> {
-  const { intercept, crashed } = injector(faults);
+  const { intercept, crashed } = restoreInjector(faults);
   cluster.interceptors.set(ordinal, intercept);
   const command = cluster.restore(ordinal, backup);
   if (faults.crash !== 'never') {
