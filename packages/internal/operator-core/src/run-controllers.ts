@@ -2,7 +2,7 @@
  * Runs controllers in this process, from reading the environment to the last drained reconcile: one client, cache, gate, probe server
  * and metrics registry for all of them.
  */
-import { asElection, LeaseElection, needsOf, type OpenElection } from '@k8sop/leader-election';
+import { asElection, LeaseElection, type OpenElection } from '@k8sop/leader-election';
 import {
   type Clock,
   type ClusterAuth,
@@ -142,8 +142,10 @@ function mayOverlap(specs: readonly DeployedSpec[], { election }: RunSettings): 
 
 /** The Lease that this process would acquire, if any. */
 function leaseOf({ election }: RunSettings, environment: OperatorEnvironment): ObjectKey | undefined {
-  const needs = needsOf(election ?? impliedLease(undefined, environment));
-  return needs?.by === 'lease' ? { name: needs.name, namespace: needs.namespace ?? environment.namespace } : undefined;
+  const chosen = election ?? impliedLease(undefined, environment);
+  if (!(chosen instanceof LeaseElection)) return undefined;
+  const { name, namespace = environment.namespace } = chosen.needs();
+  return { name, namespace };
 }
 
 interface SharedPorts {
