@@ -202,11 +202,27 @@ describe('a second ctx.apply of one object', () => {
 
   const password = applying(new Secret('db').data('password', 'a'));
   const url = applying(new Secret('db').data('url', 'a'));
+  const deleting =
+    (options: object): Step =>
+    (ctx) =>
+      outcomeOf(ctx.delete(Secret, 'db', options));
   const rejected: Step = (ctx) => outcomeOf(ctx.apply(Secret.manifest('db', { data: { password: 'no base64' } })));
 
   it.each<[string, Step, unknown, string]>([
     ['may not drop a key of a Secret', inOrder(password, url), failing('again without password'), 'password'],
     ['may not drop it after a failed apply', inOrder(password, rejected, url), failing('again without'), 'password'],
+    [
+      'may drop a key of a Secret that it has deleted',
+      inOrder(password, deleting({ owned: false }), url),
+      passed,
+      'url',
+    ],
+    [
+      'may not drop it if the delete has left the Secret',
+      inOrder(password, deleting({ owned: false, uid: 'other' }), url),
+      failing('again without'),
+      'password',
+    ],
     ['may drop a key whose apply has failed', inOrder(rejected, url), passed, 'url'],
   ])('%s', async (_, step, outcome, key) => {
     await using t = await run(step);

@@ -27,6 +27,11 @@ export class SecretKeys {
       if (!isRuntimeError(error, 'WRITE_OUTCOME_UNKNOWN')) applies.delete(keys);
     };
   }
+
+  /** The handler has deleted `object`, so no apply can erase a value of it. */
+  forget(object: KubeObject): void {
+    this.#applies.delete(qualifiedName(object));
+  }
 }
 
 function isSecret({ apiVersion, kind }: KubeObject): boolean {

@@ -5,10 +5,21 @@
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { RuntimeError } from '../../errors.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
+import type { ObjectKey } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import { isPatched, patchedFields } from '../../write/merge-patch.ts';
 import { type Action, done } from '../contract/action.ts';
 import type { ListOptions } from '../contract/context.ts';
+import { type ControllerSpec, declaresWrites } from '../contract/controller-spec.ts';
+
+/** For a `ctx.delete` without the option `owned`. */
+export function assertMayBeChild(spec: ControllerSpec, kind: ResourceKind, { name }: ObjectKey): void {
+  if (!name)
+    throw new RuntimeError('OPTION_INVALID', `ctx.delete(): the name of a ${kind.kind} is empty; give it a name`);
+  if (declaresWrites(spec, kind)) return;
+  const fix = `for a child, add .owns({ kind: ${kind.kind}, deletable: true }); for any other object, pass { owned: false }`;
+  throw new RuntimeError('OPTION_INVALID', `ctx.delete(): the operator owns no ${kind.kind}; ${fix}`);
+}
 
 /** A live read takes a missing `namespace` for all namespaces. That is what a call without the option means, if its owner has none. */
 export function assertListNamespace(kind: ResourceKind, options: ListOptions, namespace: string | undefined): void {

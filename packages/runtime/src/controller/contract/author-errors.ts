@@ -2,7 +2,7 @@
 
 import type { GoDuration } from '@k8sop/builders/internal/syntax';
 import { markErrorClass } from '../../error-mark.ts';
-import { type Duration, parseDuration } from './duration.ts';
+import { type Duration, parseDelay } from './duration.ts';
 
 /** Requeues the object after a delay of the author's choice; the failure count stays as it is. */
 export class RequeueError<D extends string = never> extends Error {
@@ -15,7 +15,7 @@ export class RequeueError<D extends string = never> extends Error {
 
   constructor(message: string, options: { readonly after: Duration | GoDuration<D>; readonly cause?: unknown }) {
     super(message, { cause: options.cause });
-    this.afterMs = parseDuration(options.after, 'RequeueError');
+    this.afterMs = parseDelay(options.after, 'RequeueError');
   }
 }
 

@@ -6,7 +6,7 @@
 import { parseGoDuration } from '@k8sop/builders/internal/syntax';
 import { RuntimeError } from '../../errors.ts';
 
-/** A number and its unit. Fractions are allowed (`'1.5h'`), signs are not. */
+/** A number and its unit. Fractions are allowed (`'1.5h'`), and only a requeue may be negative. */
 export type Duration = `${number}${'ms' | 's' | 'm' | 'h'}`;
 
 const durationPattern = /^\d+(\.\d+)?(ms|s|m|h)$/;
@@ -29,4 +29,13 @@ export function parseDuration(duration: string, field: string): number {
     throw new RuntimeError('OPTION_INVALID', `${field}: ${JSON.stringify(duration)} is less than 1 ms; ${fix}`);
   }
   return ms;
+}
+
+/** The delay for a time that has passed. Not 0: a handler that returns the same time again would hot-loop. */
+export const pastTimeDelayMs = 1_000;
+
+/** `parseDuration` for a requeue. A delay that a handler computes from a deadline is negative once that has passed. */
+export function parseDelay(delay: string, field: string): number {
+  const hasPassed = typeof delay === 'string' && (parseGoDuration(delay) ?? 0) < 0;
+  return hasPassed ? pastTimeDelayMs : parseDuration(delay, field);
 }

@@ -61,7 +61,7 @@ describe('the outcome of a reconcile that threw', () => {
 });
 
 describe('durations', () => {
-  it.each(['5', '5 m', 'm', '-5m', '5d', ''])('rejects %j and shows the valid format', (text) => {
+  it.each(['5', '5 m', 'm', '-5', '5d', ''])('rejects %j and shows the valid format', (text) => {
     expect(() => Action.requeue(text as never)).toThrow("as in '5m'");
   });
 
