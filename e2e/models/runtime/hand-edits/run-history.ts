@@ -170,16 +170,8 @@ class Run {
     return object;
   }
 
-  /** Waits until nothing happens without time passing. A crashed operator is restarted. */
-  async #settle(operator: RestartingOperator): Promise<void> {
-    for (let before: number | undefined; ; ) {
-      await operator.recover();
-      this.#clock.advance(0);
-      await this.#cluster.delivery(this.#patience);
-      const now = await operator.activity();
-      if (now !== undefined && now === before) return;
-      before = now;
-    }
+  #settle(operator: RestartingOperator): Promise<void> {
+    return operator.settle(() => this.#cluster.delivery(this.#patience));
   }
 }
 

@@ -1,0 +1,108 @@
+/**
+ * Random histories of correct handlers that write one object or the status several times, catch each error, and meet other people's objects
+ * under the names of their children. Pure.
+ */
+import { Dice } from '../programs/history.ts';
+
+export const kindNames = ['ConfigMap', 'Secret', 'NetworkPolicy'] as const;
+export const names = ['one', 'two'] as const;
+export const keys = ['x', 'y'] as const;
+export const statusFields = ['value', 'tags', 'entries'] as const;
+
+export type KindName = (typeof kindNames)[number];
+export type StatusField = (typeof statusFields)[number];
+
+export interface Target {
+  readonly kind: KindName;
+  readonly name: string;
+}
+
+export interface Apply extends Target {
+  readonly member: 'apply';
+  /** The keys of its data, or one egress rule for each. */
+  readonly keys: readonly string[];
+  readonly value: string;
+  /** A user's value makes one of its labels invalid. */
+  readonly isInvalid: boolean;
+  readonly saysKeepFalse: boolean;
+}
+
+export interface SetStatus {
+  readonly member: 'setStatus';
+  /** `null` stands for `undefined`, which JSON cannot show. */
+  readonly fields: Partial<Record<StatusField, string | null>>;
+  /** The call begins with a spread of `ctx.resource.status`. */
+  readonly spreads: boolean;
+}
+
+export type Call =
+  | Apply
+  | SetStatus
+  | (Target & { readonly member: 'delete'; readonly byUid: boolean })
+  | { readonly member: 'prune'; readonly kind: KindName };
+
+/** An object that a user creates, unless its name is taken. */
+export interface Stranger extends Target {
+  readonly hasOwner: boolean;
+}
+
+export interface Round {
+  readonly strangers: readonly Stranger[];
+  readonly restarts: boolean;
+  /** The calls of one reconcile. */
+  readonly calls: readonly Call[];
+}
+
+export interface History {
+  readonly seed: number;
+  /** Without `.owns()`, a correct handler neither deletes nor prunes. */
+  readonly ownsKinds: boolean;
+  readonly reconciles: readonly Round[];
+}
+
+export function generateHistory(seed: number): History {
+  const dice = new Dice(seed);
+  const ownsKinds = dice.chance(0.75);
+  const several = <T>(most: number, make: () => T): T[] => Array.from({ length: dice.below(most + 1) }, make);
+  // Most calls of a history name one object, so that they meet.
+  const usual = { kind: dice.pick(...kindNames), name: dice.pick(...names) };
+  const target = (): Target =>
+    dice.chance(0.6) ? usual : { kind: dice.pick(...kindNames), name: dice.pick(...names) };
+  const value = (): string => `v${dice.below(3)}`;
+  const apply = (): Call => ({
+    member: 'apply',
+    ...target(),
+    keys: keys.filter(() => dice.chance(0.6)),
+    value: value(),
+    isInvalid: dice.chance(0.15),
+    saysKeepFalse: dice.chance(0.15),
+  });
+  const setStatus = (): Call => ({
+    member: 'setStatus',
+    fields: dice.some(0.4, Object.fromEntries(statusFields.map((name) => [name, dice.chance(0.2) ? null : value()]))),
+    spreads: dice.chance(0.4),
+  });
+  const remove = (): Call => ({ member: 'delete', ...target(), byUid: dice.chance(0.2) });
+  const call = (): Call => dice.pick(apply, apply, apply, setStatus, setStatus, ownsKinds ? remove : apply)();
+  const prunes = (): Call[] =>
+    kindNames.filter(() => ownsKinds && dice.chance(0.4)).map((kind) => ({ member: 'prune', kind }));
+  const round = (): Round => ({
+    strangers: dice.chance(0.3) ? [{ ...target(), hasOwner: dice.chance(0.4) }] : [],
+    restarts: dice.chance(0.2),
+    calls: [call(), ...several(7, call), ...prunes()],
+  });
+  return { seed, ownsKinds, reconciles: [round(), round(), round(), round()] };
+}
+
+/** Histories with one reconcile, one call or one stranger less. */
+export function smallerHistories(history: History): readonly History[] {
+  const { reconciles } = history;
+  const smallerRounds = (round: Round): readonly Round[] => [
+    ...round.calls.map((_, at) => ({ ...round, calls: round.calls.toSpliced(at, 1) })),
+    ...round.strangers.map((_, at) => ({ ...round, strangers: round.strangers.toSpliced(at, 1) })),
+  ];
+  return [
+    ...reconciles.map((_, at) => reconciles.toSpliced(at, 1)),
+    ...reconciles.flatMap((round, at) => smallerRounds(round).map((smaller) => reconciles.with(at, smaller))),
+  ].map((fewer) => ({ ...history, reconciles: fewer }));
+}
