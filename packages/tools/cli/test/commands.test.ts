@@ -100,6 +100,15 @@ describe('k8sop manifests', () => {
     });
   });
 
+  it('fails with the line to add if an operator that declares no writes applies a child', async () => {
+    const file = join(import.meta.dirname, 'fixtures/quick-start-operator.ts');
+    expect(await run('manifests', file, '--image', 'a:1')).toEqual({
+      code: 1,
+      out: '',
+      err: expect.stringContaining('operator.ts:8: ctx.apply of a Service: the operator of Site needs .owns(Service)'),
+    });
+  });
+
   it('writes one file per object', async () => {
     const directory = join(folder, 'out');
     const { code, out } = await run('manifests', exported, '--image', 'a:1', '--out', directory);

@@ -9,7 +9,7 @@ import { DevSession } from './dev-session.ts';
 import { checkout, run } from './empty-project.ts';
 
 const apps = join(checkout, 'apps');
-const lineToAdd = 'add .owns(Deployment)';
+const lineToAdd = '.owns(Deployment)';
 let scratch = '';
 let folder = '';
 
