@@ -258,6 +258,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    *
    * @remarks
    * Each call adds a mutating webhook. They run in the order of the calls.
+   *
+   * k8sop skips an added container whose name the pod already has, and an added item that equals another in a built-in or keyed list.
    */
   mutate<T extends AnyKind, On extends 'CREATE' | 'UPDATE'>(
     kind: T,

@@ -32,7 +32,7 @@ export interface ConversionCheckOptions {
   readonly dropped?: readonly string[];
   /** Return false for a generated object that cannot exist, such as one that a CEL rule rejects. @default all objects are checked */
   readonly where?: (object: { readonly apiVersion: string } & VersionContent) => boolean;
-  /** Objects per version and direction. @default 100 */
+  /** Objects per version and direction. More objects cover more optional fields of a large schema. @default 100 */
   readonly count?: number;
   /** The same seed generates the same objects. @default 1 */
   readonly seed?: number;
@@ -54,6 +54,10 @@ interface Direction {
  * Checks the `up` and `down` functions of a kind between every two versions: results are valid and repeatable, `up` loses no field, round
  * trips change nothing, edits of fields and lists in the other version keep the fields that it cannot express, and partial objects convert.
  * @throws RuntimeError `CONVERSION_FAILED` with the smallest failing object that was found
+ *
+ * @remarks
+ * The check edits only the 40 outermost fields, and evaluates no CEL rule. It compares only scalars, so it misses a lost `{}` or `[]`. It
+ * does not compare the values of status fields, so a fallback such as `?? ''` hides a loss.
  */
 export function checkConversions(kind: AnyKind, options: ConversionCheckOptions = {}): void {
   const { dropped = [], where = () => true, count = 100, seed = 1 } = options;

@@ -30,6 +30,13 @@ export interface AdmissionRequest<K extends AnyKind> {
  * declared with `metadataOnly: false`.
  *
  * Do not edit these objects: all controllers of the process share them.
+ *
+ * @remarks
+ * A kind with `optional: true` is empty while the cluster does not serve it in your API version, and for some seconds after its installation.
+ * If a rule must not admit requests without that kind, omit `optional`.
+ *
+ * In a `Manager`, a handler whose operator watches the kind sees only the objects of that operator. Otherwise it may read the cache of
+ * another controller, unless a selector limits that cache.
  */
 export interface AdmissionCache {
   /** Undefined if the cache does not hold the object. @throws RuntimeError `CACHE_NOT_DECLARED` */
