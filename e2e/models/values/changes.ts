@@ -93,6 +93,13 @@ export function drawChange(seed: number): Change {
   };
 }
 
+/** Each typed call with each value, of which a short batch would draw few. */
+export function everyCall(): Change[] {
+  const withEach = <V>(calls: readonly ((value: V) => Builder)[], values: readonly V[]): Change[] =>
+    calls.flatMap((call) => [...new Set(values)].map((value) => callOf(call, value)));
+  return [...withEach(stringCalls, strings), ...withEach(numberCalls, numbers)];
+}
+
 function callOf<V>(call: (value: V) => Builder, value: V): Change {
   const group = String(call).replaceAll(/\s+/g, ' ');
   return { description: `${group} with ${JSON.stringify(value)}`, group, build: () => call(value) };
