@@ -25,6 +25,9 @@ const baseTitles: Readonly<Record<string, string>> = {
   StringMap: 'Maps of strings',
 };
 
+/** The introduction names these groups of methods, so the builders do not link to them. */
+const introduced: ReadonlySet<string> = new Set(['Every builder', 'Every object', 'Namespaced objects']);
+
 interface Builder {
   readonly name: string;
   readonly description: string;
@@ -44,9 +47,12 @@ export function builderReference(): string {
   return [
     '# Builders\n',
     '<!-- npm run fix generates this page from the sources. -->\n',
-    'Import builders from [`@k8sop/builders`](../../packages/builders/README.md). Every method returns a new\n' +
-      'builder, and `undefined` as an argument makes the call a no-op. `.set()`, `.edit()`, `.merge()` and `.patch()` reach the fields that\n' +
-      'have no method.\n',
+    'Import builders from [`@k8sop/builders`](../../packages/builders/README.md). Every method returns a new builder. Its docstring,\n' +
+      'which your editor shows, has the details. A method whose type accepts `undefined` usually skips it, but a call that narrows access\n' +
+      '[rejects a missing value](manifest-checks.md#values-that-mean-all).\n',
+    'The methods of [every builder](#every-builder) include `.set()`, `.edit()`, `.merge()` and `.patch()`, which reach the fields that have no\n' +
+      'method. A kind also has the methods of [every object](#every-object), and `.namespace()` unless it is cluster-scoped. `from()`, as in\n' +
+      '`Deployment.from(object)` or `Probe.from(value)`, wraps an existing value. It adds no defaults, and keeps unknown fields.\n',
     `${names.map(link).join(',\n')}\n`,
     ...builders.map((builder) => section(builder, names)),
     '## Shared methods\n',
@@ -56,10 +62,10 @@ export function builderReference(): string {
 
 function section({ name, description, example, rows, bases }: Builder, names: readonly string[]): string {
   const used = names.filter((each) => new RegExp(`(new |(?<![.'\\w]))${each}[(.]`).test(example));
-  const inherited = bases.map((base) => {
+  const inherited = bases.flatMap((base) => {
     const title = baseTitles[base.name?.text ?? ''];
     if (title === undefined) throw new Error(`add the base class ${base.name?.text} to baseTitles`);
-    return link(title);
+    return introduced.has(title) ? [] : [link(title)];
   });
   return [
     `## ${name}\n\n${description}\n`,
@@ -128,7 +134,10 @@ function isCreator(member: ts.Declaration): boolean {
   return !ts.isMethodDeclaration(member) || (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0;
 }
 
-/** A row for a public constructor or method. An overload has its own row if it has a description. */
+/**
+ * A row for a public constructor or method. An overload has its own row if it has a description. The introduction describes `from()`, and
+ * the examples show the constructors that take at most a name.
+ */
 function rowOf(member: ts.ClassElement | ts.TypeElement, owner = 'Kind'): string[] {
   if (!ts.isFunctionLike(member) || ts.isAccessor(member)) return [];
   if ((ts.getCombinedModifierFlags(member) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0) return [];
@@ -145,8 +154,17 @@ function rowOf(member: ts.ClassElement | ts.TypeElement, owner = 'Kind'): string
       const isOptional = (questionToken ?? initializer) !== undefined;
       return `${dotDotDotToken === undefined ? '' : '...'}${name.getText()}${isOptional ? '?' : ''}`;
     });
+  const isObvious =
+    method === undefined ? ['', 'name'].includes(parameters.join()) : method === 'from' && isCreator(member);
+  if (isObvious) return [];
   const byDefault = doc?.tags?.find(({ tagName }) => tagName.text === 'default')?.comment;
-  return [`| \`${callee}(${parameters.join(', ')})\` | ${tableCell(doc?.comment)} | ${tableCell(byDefault)} |`];
+  return [
+    `| \`${callee}(${parameters.join(', ')})\` | ${firstSentence(tableCell(doc?.comment))} | ${tableCell(byDefault)} |`,
+  ];
+}
+
+function firstSentence(text: string): string {
+  return text.replace(/(?<=\.) [A-Z`].*/, '');
 }
 
 /** Nearest first. */
