@@ -2,6 +2,9 @@
  * A webhook that is written in Go can drop `false`, `0` and empty values when an object is created. A new process sends them again, and
  * an immutable field rejects them. The same stored state results from an applied `null`, so the object cannot show whether the manifest has
  * changed. Such a rejection therefore stays a failure, but must not delete the object. Pure.
+ *
+ * A new zero value inside a field that was `{}`, or is owned as a whole, looks the same. `onImmutable` replaces the child for such a change only
+ * if this process has applied the earlier manifest.
  */
 import { isObject } from '@k8sop/builders/internal';
 import { fieldType } from '@k8sop/builders/internal/schema';

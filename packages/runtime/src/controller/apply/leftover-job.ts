@@ -4,7 +4,8 @@
  * The same holds for a finished pod.
  *
  * The rule is narrow. A reconcile that waits does not reclaim its later children, and after a restore the garbage collector would delete
- * those.
+ * those. So a restored Job is reclaimed, and does not run again, as long as another restored child has yet to be reclaimed. An operator
+ * whose children may be in no cache cannot know that, and always reclaims it.
  */
 import type { V1Job } from '@k8sop/builders/k8s/batch/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';

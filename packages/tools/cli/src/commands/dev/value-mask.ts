@@ -1,6 +1,8 @@
 /**
  * Decides which values `k8sop dev` may print. It lives as long as the command, so it also knows the Secrets that were deleted, or that
  * an earlier process of the operator has read.
+ *
+ * Errors, conditions and log lines keep a value of fewer than 8 characters, which is as likely a name, and a value that no Secret holds yet.
  */
 import type { KubeObject } from '@k8sop/builders';
 import { maskedFields, maskedValue, SecretMask } from '@k8sop/operator/internal/plan';
