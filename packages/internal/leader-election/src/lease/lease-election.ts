@@ -9,6 +9,7 @@ import {
   type CheckResult,
   type Clock,
   type Duration,
+  type HealthCheck,
   type LeadershipGate,
   type Logger,
   RuntimeError,
@@ -166,7 +167,7 @@ export class OpenLeaseElection implements OpenElection {
     return this.#gate;
   }
 
-  readonly readyChecks = [
+  readonly readyChecks: readonly HealthCheck[] = [
     {
       name: 'lease',
       check: (): CheckResult => (this.#problem === '' ? { ok: true } : { ok: false, detail: this.#problem }),
