@@ -49,9 +49,9 @@ describe('on a real control plane', { timeout: 120_000 }, () => {
     const operator = Operator.for(WebApp).reconcile(reconcile).withFinalizer();
     await using _running = RunningOperator.launch(kubeconfig, operator.probes(false));
     for (const children of [deployments, services, deployments]) {
-      const { uid } = (await api.until(children, (all) => all.has('shop'))).get('shop')?.metadata ?? {};
+      const uid = (await api.until(children, (all) => all.has('shop'))).get('shop')?.metadata.uid;
       await api.delete(`${children}/shop`);
-      const restored = await api.until(children, (all) => all.has('shop') && all.get('shop')?.metadata.uid !== uid);
+      const restored = await api.until(children, (all) => ![undefined, uid].includes(all.get('shop')?.metadata.uid));
       expect(restored.get('shop')?.metadata).toMatchObject({ ownerReferences: [{ kind: 'WebApp', name: 'shop' }] });
     }
   });

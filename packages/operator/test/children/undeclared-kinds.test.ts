@@ -46,15 +46,15 @@ describe('a child of an undeclared kind', () => {
   });
 
   it('is in no cache that could return its data', async () => {
-    const read = Promise.withResolvers<unknown>();
+    const reads: unknown[] = [];
     const operator = Operator.for(App).reconcile(async (ctx) => {
       await ctx.apply(secret);
-      if (ctx.triggers.every(({ reason }) => reason !== 'owned')) return; // the watch has not listed yet
-      read.resolve(await ctx.get(Secret, 'shop', { from: 'cache' }).catch((error: unknown) => error));
+      reads.push(await ctx.get(Secret, 'shop', { from: 'cache' }).catch((error: unknown) => error));
     });
     await using t = await testOperator(operator);
     await t.apply(shop);
-    expect(await read.promise).toMatchObject({ code: 'CACHE_NOT_DECLARED' });
+    // The second reconcile follows the first list of the watch.
+    await expect.poll(() => reads[1], { timeout: 30_000 }).toMatchObject({ code: 'CACHE_NOT_DECLARED' });
   });
 
   it('is repaired by the periodic reconcile if RBAC denies its watch', async () => {

@@ -130,7 +130,7 @@ it.each<[string, Step, unknown]>([
   ['leaves it', (ctx) => ctx.delete(Service, 'theirs'), passed],
   [
     'throws if it has its UID',
-    async (ctx) => ctx.delete(Service, 'theirs', { uid: (await ctx.get(Service, 'theirs'))?.metadata.uid ?? '' }),
+    async (ctx) => ctx.delete(Service, 'theirs', { uid: String((await ctx.get(Service, 'theirs'))?.metadata.uid) }),
     failing('is not a child'),
   ],
 ])('ctx.delete of an object of an owned kind that is no child %s', async (_, remove, outcome) => {
@@ -140,15 +140,15 @@ it.each<[string, Step, unknown]>([
 });
 
 it.each([
-  ['false', passed],
-  ['True', failing('write the string "true" or "false"')],
-  ['', failing('write the string "true" or "false"')],
-])('a child that was kept gets k8sop.dev/keep: %j', async (value, outcome) => {
+  ['false', passed, undefined],
+  ['True', failing('write the string "true" or "false"'), 'true'],
+  ['', failing('write the string "true" or "false"'), 'true'],
+])('a child that was kept gets k8sop.dev/keep: %j', async (value, outcome, stored) => {
   const keeping = (keep: string) => applying(new ConfigMap('history').annotation('k8sop.dev/keep', keep));
   await using t = await run(keeping('true'), keeping(value));
   expect(t.outcomes).toEqual([passed, outcome]);
   const { annotations } = (await t.until(ConfigMap, 'history')).metadata;
-  expect(annotations?.['k8sop.dev/keep']).toBe(outcome === passed ? undefined : 'true');
+  expect(annotations?.['k8sop.dev/keep']).toBe(stored);
 });
 
 it('ctx.get with watch outside the namespaces returns the object, and the periodic reconcile reads it again', async () => {
@@ -158,7 +158,7 @@ it('ctx.get with watch outside the namespaces returns the object, and the period
     .requeueAfter('1m')
     .reconcile(async (ctx) => {
       const settings = await ctx.get(ConfigMap, 'settings', { namespace: 'kube-public', watch: true });
-      await ctx.setStatus({ id: settings?.data?.['id'] ?? 'none' });
+      await ctx.setStatus({ id: 'none', ...settings?.data });
     });
   await using t = await testOperator(operator);
   await t.apply(App.manifest('shop', { spec: { step: 0 } }));
@@ -227,7 +227,7 @@ describe('a second ctx.apply of one object', () => {
   ])('%s', async (_, step, outcome, key) => {
     await using t = await run(step);
     expect(t.outcomes).toEqual([outcome]);
-    expect(Object.keys((await t.get(Secret, 'db'))?.data ?? {})).toEqual([key]);
+    expect(Object.keys({ ...(await t.get(Secret, 'db'))?.data })).toEqual([key]);
   });
 
   it('may not drop a key whose apply is still in progress', async () => {

@@ -123,13 +123,11 @@ describe('run() outside a pod', () => {
     await expect(electing('other').logger(silentLogger).run({ kubeconfig })).rejects.toThrow('runs in this cluster');
 
     const stop = new AbortController();
-    const isStandby = Promise.withResolvers<void>();
-    const note = (_: string, fields?: object): void => {
-      if (JSON.stringify(fields ?? {}).includes('shop-5c6b-k8')) isStandby.resolve();
-    };
+    const lines: string[] = [];
+    const note = (_: string, fields?: object): void => void lines.push(JSON.stringify(fields));
     const logger = { ...silentLogger, info: note, child: () => logger };
     const running = electing('turns').logger(logger).probes(false).run({ kubeconfig, signal: stop.signal });
-    await Promise.race([running, isStandby.promise]);
+    await Promise.race([running, vi.waitFor(() => expect(lines.join()).toContain('shop-5c6b-k8'), 30_000)]);
     await pod[Symbol.asyncDispose]();
     await expect
       .poll(() => cluster.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/turns'), { timeout: 30_000 })

@@ -7,6 +7,7 @@ import { qualifiedName } from '../../object/owner-ref.ts';
 export class SecretKeys {
   /** By Secret, the keys of each apply that is in progress or may have been stored. */
   readonly #applies = new Map<string, Set<readonly string[]>>();
+  readonly #uids = new Map<string, string | undefined>();
 
   /** The keys of earlier applies that `manifest` omits. */
   omittedBy(manifest: KubeObject): readonly string[] {
@@ -28,9 +29,14 @@ export class SecretKeys {
     };
   }
 
-  /** The handler has deleted `object`, so no apply can erase a value of it. */
-  forget(object: KubeObject): void {
-    this.#applies.delete(qualifiedName(object));
+  noteStored(object: KubeObject): void {
+    if (isSecret(object)) this.#uids.set(qualifiedName(object), object.metadata.uid);
+  }
+
+  /** The handler has deleted `object`, so no apply can erase a value of it. A delete with another `uid` has left it. */
+  noteDeleted(object: KubeObject, uid: string | undefined): void {
+    const id = qualifiedName(object);
+    if (uid === undefined || uid === this.#uids.get(id)) this.#applies.delete(id);
   }
 }
 

@@ -9,8 +9,8 @@ import { assertManifest } from '../apply/user-references.ts';
  * @throws if they may not be, or if the manifest has no content at all
  */
 export function namedManifestOf(manifest: unknown, error: unknown): KubeObject {
-  const { unchecked } = manifest as { unchecked?(): unknown };
-  const object = (typeof unchecked === 'function' ? unchecked.call(manifest) : manifest) as KubeObject;
+  const builder = manifest as { unchecked?(): unknown };
+  const object = (typeof builder.unchecked === 'function' ? builder.unchecked() : manifest) as KubeObject;
   assertManifest(object);
   const problems = isBuilderError(error) ? error.problems : [];
   const isMisnamed = problems.some(({ path }) => path === 'metadata.name' || path === 'metadata.namespace');
