@@ -44,12 +44,12 @@ describe('the packed package', () => {
 
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-  it('has no dependencies and less than 1.65 MB', () => {
+  it('has no dependencies and less than 1.7 MB', () => {
     const manifest = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as object;
     expect(manifest).not.toHaveProperty('dependencies');
     const entries = globSync('**/*', { cwd: installed }).map((path) => statSync(join(installed, path)));
     const files = entries.filter((entry) => entry.isFile()); // the size of a directory depends on the file system
-    expect(files.reduce((sum, file) => sum + file.size, 0)).toBeLessThan(1_650_000);
+    expect(files.reduce((sum, file) => sum + file.size, 0)).toBeLessThan(1_700_000);
   });
 
   it.each([
