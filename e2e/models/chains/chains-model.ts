@@ -1,4 +1,4 @@
-/** Invariant `builds-the-same`: a chain that an earlier release builds gives the same text, unless this one repairs a reference. */
+/** A chain that an earlier release builds gives the same text, unless this one repairs a reference. */
 import * as current from '@k8sop/builders';
 import { seededRandom } from '@k8sop/runtime/internal';
 import { referencesIn } from '../../../packages/builders/src/syntax/variable-references.ts';
