@@ -41,11 +41,13 @@ function mend(table: Buffer): boolean {
 
 /** The keys of a block lie above the previous key of the index, and up to its own. LevelDB aborts if it compacts keys that are out of order. */
 function mendData(table: Buffer, block: Block, previous: TableRecord | undefined, own: TableRecord): boolean {
-  const sorted = taggedRecords(table, block)?.sort(byKey);
-  const inOrder = sorted?.filter((record, at) => {
-    const isAbove = (other: TableRecord | undefined): boolean => other === undefined || byKey(record, other) > 0;
-    return isAbove(previous) && isAbove(sorted[at - 1]) && !isAbove(own);
-  });
+  // The first record of a key is its newest, whatever a corrupt sequence number says.
+  const newest = taggedRecords(table, block)
+    ?.sort(byName)
+    .filter((record, at, all) => at === 0 || byName(all[at - 1] as TableRecord, record) !== 0);
+  const inOrder = newest?.filter(
+    (record) => (previous === undefined || byKey(previous, record) < 0) && byKey(record, own) <= 0,
+  );
   return inOrder !== undefined && inOrder.length > 0 && writeRecords(table, block, inOrder);
 }
 
@@ -54,8 +56,13 @@ function taggedRecords(table: Buffer, block: Block): TableRecord[] | undefined {
   return records?.every(({ key }) => key.length >= tagBytes) === true ? records : undefined;
 }
 
-/** The newest record of a key comes first. */
-function byKey({ key: a }: TableRecord, { key: b }: TableRecord): number {
-  const tagOf = (key: Buffer): bigint => key.readBigUInt64LE(key.length - tagBytes);
-  return Buffer.compare(a.subarray(0, -tagBytes), b.subarray(0, -tagBytes)) || Number(tagOf(b) - tagOf(a));
+/** By the key without its tag. */
+function byName(a: TableRecord, b: TableRecord): number {
+  return Buffer.compare(a.key.subarray(0, -tagBytes), b.key.subarray(0, -tagBytes));
+}
+
+/** LevelDB's order, in which the newest record of a name comes first. */
+function byKey(a: TableRecord, b: TableRecord): number {
+  const tagOf = ({ key }: TableRecord): bigint => key.readBigUInt64LE(key.length - tagBytes);
+  return byName(a, b) || Number(tagOf(b) - tagOf(a));
 }
