@@ -1,16 +1,30 @@
 /** Requests are JSON text, because the embedded API server rounds large integers itself. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { customResource, Operator, Raw, Type } from '@k8sop/operator';
 import { partsOf } from '@k8sop/operator-core';
+import { HttpKubeClient } from '@k8sop/runtime';
 import { noMetrics, silentLogger } from '@k8sop/runtime/internal';
 import { reviewHandler } from '@k8sop/webhooks/server';
 import { describe, expect, it } from 'vitest';
-import { parseJson } from '../../../runtime/src/client/response-body.ts';
 
 const spec = Type.Object({ config: Type.Optional(Raw()), copy: Type.Optional(Raw()) });
 const Collector = customResource({ group: 'example.com', version: 'v1', kind: 'Collector', spec });
 const collectors = Operator.for(Collector).reconcile(async () => {});
-/** As the cache reads it. */
-const cached = parseJson<{ account: number }>('{"account":823456789012345678}');
+const cached = await readByClient('{"account":823456789012345678}');
+
+/** A collector's config, as the cache reads it. */
+async function readByClient(config: string): Promise<unknown> {
+  await using api = createServer((_request, response) => response.end(`{"metadata":{},"spec":{"config":${config}}}`));
+  await once(api.listen(0, '127.0.0.1'), 'listening');
+  const credentials = { server: `http://127.0.0.1:${(api.address() as AddressInfo).port}`, tls: {}, headers: {} };
+  await using client = new HttpKubeClient({
+    auth: { credentials: async () => credentials, refresh: async () => false },
+  });
+  const found = await client.get(Collector, { namespace: 'default', name: 'a' }, new AbortController());
+  return found?.spec.config;
+}
 
 async function review(operator: object, path: string, specText: string) {
   const specs = partsOf(operator).controllers.map((controller) => controller.spec);

@@ -137,10 +137,10 @@ describe('an election by a Lease object', () => {
     const a = await scene.candidate();
     await scene.clock.advanceAsync(0);
     const leadership = a.election.gate.current;
-    const { jsonPatch } = { ...scene.api.client };
+    const unpatched = { ...scene.api.client };
     const overtaken = vi.spyOn(scene.api.client, 'jsonPatch').mockImplementation((...request) => {
       scene.api.edit({});
-      return jsonPatch(...request);
+      return unpatched.jsonPatch(...request);
     });
     await scene.clock.advanceAsync(2_000);
     expect(overtaken).toHaveBeenCalledTimes(3);

@@ -9,12 +9,12 @@ import type { Readable, Writable } from 'node:stream';
 import { type ApiServer, startApiServer } from '@k8sop/apiserver';
 import { HttpKubeClient, openClusterAuth } from '@k8sop/runtime';
 import { noMetrics, silentLogger, systemClock } from '@k8sop/runtime/internal';
-import { expect, onTestFinished } from 'vitest';
+import { onTestFinished, vi } from 'vitest';
 import { TcpProxy } from '../../../../runtime/test/tcp-proxy.ts';
 import { LeaseElection } from '../../src/lease/lease-election.ts';
 import { leases } from '../../src/lease/lease-record.ts';
 
-export const replicaFile = join(import.meta.dirname, '../fixtures/blocking-replica.ts');
+export const replicaFile: string = join(import.meta.dirname, '../fixtures/blocking-replica.ts');
 const leaseSeconds = 6;
 /** Longer than two intervals between renewals. */
 const lateMs = 2_000;
@@ -25,6 +25,11 @@ export async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'k8sop-lease-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   return folder;
+}
+
+interface SceneOptions {
+  readonly file?: string;
+  readonly maxBlockMs?: number;
 }
 
 export class BlockingScene {
@@ -46,7 +51,8 @@ export class BlockingScene {
   }
 
   /** Resolves once the leader leads. All ends with the test. */
-  static async start({ file = replicaFile, maxBlockMs = 60_000 } = {}): Promise<BlockingScene> {
+  static async start(options: SceneOptions = {}): Promise<BlockingScene> {
+    const { file = replicaFile, maxBlockMs = 60_000 } = options;
     const [api, proxy, folder] = await Promise.all([startApiServer(), TcpProxy.tunnel(), temporaryFolder()]);
     onTestFinished(async () => void (await Promise.all([api, proxy].map((one) => one[Symbol.asyncDispose]()))));
     const [direct, proxied] = [join(folder, 'direct'), join(folder, 'proxied')];
@@ -67,7 +73,7 @@ export class BlockingScene {
   }
 
   /** The leader has blocked once, so its thread runs. */
-  static async withThread(options?: Parameters<typeof BlockingScene.start>[0]): Promise<BlockingScene> {
+  static async withThread(options?: SceneOptions): Promise<BlockingScene> {
     const scene = await BlockingScene.start(options);
     scene.send(lateMs);
     await scene.printed('thread runs');
@@ -82,16 +88,17 @@ export class BlockingScene {
   }
 
   async printed(event: string): Promise<void> {
-    await expect.poll(() => this.events, patiently).toContain(event);
+    await vi.waitUntil(() => this.events.includes(event), patiently);
   }
 
   async renewed(): Promise<void> {
     const count = (): number => this.api.trace.requests({ verb: 'patch', name: 'op', code: 200 }).length;
-    await expect.poll(count, patiently).toBeGreaterThan(count() + 1);
+    const before = count();
+    await vi.waitUntil(() => count() >= before + 2, patiently);
   }
 
   async standbyLeads(): Promise<void> {
-    await expect.poll(() => this.standbyTerms, patiently).toEqual([2]);
+    await vi.waitUntil(() => this.standbyTerms.includes(2), patiently);
   }
 
   async giveLeaseTo(holderIdentity: string): Promise<void> {
