@@ -43,7 +43,7 @@ it('stores the inventory of a paused owner again, so that it outlasts a restart'
   await t.restart();
   const admin = new ApiClient({ url: t.api.url, ca: t.api.ca, token: t.api.token('tester') });
   await admin.patch(path, { metadata: { annotations: { 'k8sop.dev/paused': null } } });
-  await untilPruned(t);
+  await expect.poll(() => t.get(Secret, 'token'), { timeout: 30_000 }).toBeUndefined();
 });
 
 it('does not restore an inventory that the operator has emptied', async () => {

@@ -7,7 +7,7 @@ const maxDepth = 2;
 /** A Secret keeps its metadata apart from the annotations, because `kubectl apply` copies the data into one. */
 export function withoutSecretData(value: unknown, depth = 0): unknown {
   if (isObject(value) && value['apiVersion'] === 'v1' && value['kind'] === 'Secret') {
-    const { annotations: _annotations, ...metadata } = Object(value['metadata']) as Record<string, unknown>;
+    const { annotations: _annotations, ...metadata } = isObject(value['metadata']) ? value['metadata'] : {};
     return { apiVersion: 'v1', kind: 'Secret', metadata };
   }
   if (depth === maxDepth || typeof value !== 'object' || value === null) return value;
