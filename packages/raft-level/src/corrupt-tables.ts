@@ -1,7 +1,16 @@
 /** Verifies LevelDB's tables before it reads them: it aborts the process on some corrupt blocks, and classic-level cannot turn its checksums on. */
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { type Block, blockOf, hasFooter, indexesOf, isIntact, readRecords, varints } from './table-format.ts';
+import {
+  type Block,
+  blockOf,
+  hasFooter,
+  indexesOf,
+  isCompressed,
+  isIntact,
+  readRecords,
+  varints,
+} from './table-format.ts';
 
 export interface CorruptTable {
   readonly path: string;
@@ -32,8 +41,11 @@ export async function corruptTableInUse(folder: string): Promise<string | undefi
 
 function hasIntactBlocks(table: Buffer): boolean {
   const isGood = (block: Block | undefined): block is Block => block !== undefined && isIntact(table, block);
+  const hasGoodTargets = (index: Block): boolean =>
+    readRecords(table, index)?.every((record) => isGood(blockOf(table, record))) === true;
+  // The blocks behind a compressed index cannot be found without decompressing it, so they stay unverified.
   return Object.values(indexesOf(table)).every(
-    (index) => isGood(index) && readRecords(table, index)?.every((record) => isGood(blockOf(table, record))),
+    (index) => isGood(index) && (isCompressed(table, index) || hasGoodTargets(index)),
   );
 }
 

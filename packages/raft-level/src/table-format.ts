@@ -39,6 +39,11 @@ export function isIntact(table: Buffer, block: Block): boolean {
   return checksumOf(table, block) === table.readUInt32LE(block.end + 1);
 }
 
+/** The store turns compression off, but LevelDB's repair does not. */
+export function isCompressed(table: Buffer, { end }: Block): boolean {
+  return table[end] !== 0;
+}
+
 /** Undefined if the block is malformed. The records share no memory with the table. */
 export function readRecords(table: Buffer, { start, end }: Block): TableRecord[] | undefined {
   if (end - start < 4) return undefined;

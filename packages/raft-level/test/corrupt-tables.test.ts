@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { ClassicLevel } from 'classic-level';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readDataDirectory } from '../src/backup/backup-data-directory.ts';
 import {
@@ -48,6 +49,17 @@ describe('a start', () => {
     const { directory, table, bytes } = await restartedStore();
     writeFileSync(table, withShortKey(bytes));
     expect(await reopen(directory)).toEqual({ refused: 'STORAGE_CORRUPT' });
+  });
+
+  it("accepts the compressed tables of LevelDB's repair", async () => {
+    const { directory } = await restartedStore();
+    {
+      await using store = await openStore(directory);
+      const entries = Array.from({ length: 100 }, (_, at) => entry(10 + at, 1, 'x'.repeat(5_000)));
+      await store.append({ truncateFrom: 0, entries, commit: 0 }, { signal });
+    }
+    await ClassicLevel.repair(join(directory, 'log'));
+    expect(await reopen(directory)).toMatchObject({ state: { lastIndex: 109 } });
   });
 
   it('ignores a torn table that a power failure has left before LevelDB listed it', async () => {
