@@ -12,7 +12,7 @@ interface Workload extends KubeObject {
 
 /** These change with every write or every new leader. */
 const bookkeeping =
-  /\.lastTransitionTime$|^metadata\.annotations\["k8sop\.dev\/fence"\]$|^status.*\.observedGeneration$/;
+  /\.lastTransitionTime$|^metadata\.annotations\["k8sop\.dev\/(fence|manifest-hash)"\]$|^status.*\.observedGeneration$/;
 
 /** The changes outside the status. */
 export function contentChanges(before: Partial<KubeObject>, after: KubeObject): readonly FieldChange[] {

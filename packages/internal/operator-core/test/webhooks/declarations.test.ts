@@ -66,7 +66,8 @@ describe('a rule', () => {
     [{ on: ['CREATE'] }, []],
   ] as const)('that validates Pods with %j also gets %j', async (options, expected) => {
     const bundle = await Operator.for(Pod).validate(Pod, options, admit).manifests();
-    expect(bundle.toYAML().match(/pods\/(ephemeralcontainers|resize)/g) ?? []).toEqual(expected);
+    const selected = bundle.toYAML().matchAll(/pods\/(ephemeralcontainers|resize)/g);
+    expect([...selected].map(([resource]) => resource)).toEqual(expected);
   });
 });
 
