@@ -10,7 +10,7 @@ interface Workload extends KubeObject {
   };
 }
 
-/** These change with every write or every new leader. */
+/** These change with every write, every new manifest or every new leader. */
 const bookkeeping =
   /\.lastTransitionTime$|^metadata\.annotations\["k8sop\.dev\/(fence|manifest-hash)"\]$|^status.*\.observedGeneration$/;
 
