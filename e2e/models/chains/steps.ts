@@ -36,6 +36,14 @@ function edited<B extends Editable>(builder: B, pick: Pick, path: string, ...val
   return builder.merge(keys.reduceRight((inner, key) => ({ [key]: inner }), value) as never);
 }
 
+/** Gives each empty name a default, wherever it is. */
+function defaultNames(draft: object): void {
+  for (const [key, value] of Object.entries(draft) as [string, unknown][]) {
+    if (value === '' && /name$/i.test(key)) writeAt(draft, [key], 'default');
+    else if (typeof value === 'object' && value !== null) defaultNames(value);
+  }
+}
+
 const names = ['', 'a', 'b'];
 const variables = ['A', 'B', 'C', 'D'];
 const texts = ['1', '2', '$(A)', '$(B)', '$(C)$(D)'];
@@ -55,6 +63,27 @@ const variableSteps: readonly Step<builders.Container<never>>[] = [
   (b, pick) => b.env(pick(variables), pick(texts)),
   (b, pick) => b.merge({ env: variablesOf(pick) }),
   (b, pick) => edited(b, pick, 'env', variablesOf(pick), variablesOf(pick), null),
+];
+
+const fromSecret = { secretKeyRef: { name: 'mine', key: 'key' } };
+
+/** Changes of the variable A: each adds a source, completes one, or removes one. */
+const sources = [
+  { value: '3' },
+  { valueFrom: fromSecret },
+  { valueFrom: { secretKeyRef: { name: 'mine' } } },
+  { valueFrom: { configMapKeyRef: { name: 'mine', key: 'key' } } },
+  { value: null },
+  { valueFrom: null },
+];
+
+const sourceSteps: readonly Step<builders.Container<never>>[] = [
+  (b) => b.env('A', '1'),
+  (b, pick) => b.envFromSecret('A', pick(names), 'key'),
+  (b, pick) => b.envFromConfigMap('A', pick(names), 'key'),
+  (b, pick) => b.envAllFromSecret(pick(names)),
+  (b, pick) => b.merge({ env: [{ name: 'A', ...pick(sources) }] } as never),
+  (b) => b.edit(defaultNames),
 ];
 
 const containerSteps: readonly Step<builders.Container<never>>[] = [
@@ -117,6 +146,20 @@ function podSteps<B extends builders.Deployment<never> | builders.StatefulSet<ne
 }
 
 export const families = {
+  sources: family([(k) => app(k)], sourceSteps),
+  podSources: family<builders.Deployment<never>>(
+    [(k, pick) => new k.Deployment('a').container(pick(sourceSteps)(app(k), pick, k))],
+    [
+      (b, pick, k) => b.container(pick(sourceSteps)(app(k, 'b'), pick, k)),
+      (b, pick, k) => b.sidecar(pick(sourceSteps)(app(k, 'c'), pick, k)),
+      (b, pick, k) => b.volume(k.Volume.emptyDir(pick(['a', 'b']))),
+      (b, pick) =>
+        edited(b, pick, `${pod}.containers`, [{ name: pick(['app', 'b']), env: [{ name: 'A', ...pick(sources) }] }]),
+      (b, pick) =>
+        edited(b, pick, `${pod}.volumes`, [{ name: 'a', ...pick([{ hostPath: { path: '/' } }, { emptyDir: null }]) }]),
+      (b) => b.edit(defaultNames),
+    ],
+  ),
   variables: family([(k) => app(k)], variableSteps),
   container: family([(k) => app(k), (k) => k.Container.from(app(k).env('A', '1').toJSON())], containerSteps),
   deployment: family<builders.Deployment<never>>(
@@ -152,6 +195,7 @@ export const families = {
     [
       ...podSteps<builders.StatefulSet<never>>(),
       (b, pick) => b.serviceName(pick(names)),
+      (b) => b.edit(defaultNames),
       (b, pick) => b.partition(pick([0, 1])),
       (b, pick) => b.updateStrategy(pick(['OnDelete', 'RollingUpdate'] as const)),
       (b, pick, k) =>
@@ -178,6 +222,7 @@ export const families = {
     [(k) => new k.Ingress('a').defaultBackend('web', 80)],
     [
       (b, pick) => b.ingressClass(pick(names)),
+      (b) => b.edit(defaultNames),
       (b, pick) => b.tls(['a.example'], pick(names)),
       (b, pick, k) => b.rule(new k.IngressRule().host(pick(['', 'a.example'])).path('/', 'web', 80)),
       (b, pick) => edited(b, pick, 'spec.ingressClassName', 'c', null),
@@ -211,6 +256,8 @@ export const families = {
     [
       (b, pick) => b.namespace(pick(names)),
       (b, pick) => b.user(pick(names)),
+      (b, pick) => b.group(pick(names)),
+      (b) => b.edit(defaultNames),
       (b, pick) => b.serviceAccount(pick(names), pick([undefined, ...names])),
       (b, pick) => edited(b, pick, 'subjects', [], [{ kind: 'Group', name: 'a' }], null),
     ],

@@ -9,6 +9,7 @@ import {
   Pod,
   PodDisruptionBudget,
   PodSecurityContext,
+  Probe,
   Resources,
   SecurityContext,
   Service,
@@ -298,6 +299,55 @@ it.each<[string, { unchecked(): object }, object]>([
   ],
 ])('%s keeps an earlier edit of another part of its object', (_, builder, expected) => {
   expect(builder.unchecked()).toMatchObject(expected);
+});
+
+describe('a later item', () => {
+  const overridden = (fields: object) =>
+    new Deployment('web').merge({ spec: { template: { spec: { containers: [{ name: 'app', ...fields }] } } } });
+  const containerOf = (builder: Web) => builder.toJSON().spec?.template.spec?.containers[0];
+  const fromConfigMap = { name: 'A', valueFrom: { configMapKeyRef: { name: 'a', key: 'key' } } };
+
+  it("replaces the security context of an override's container whole, and keeps its other fields", () => {
+    const root = overridden({ securityContext: { privileged: true, runAsUser: 0 }, workingDir: '/a' });
+    const container = containerOf(root.container(app.securityContext(SecurityContext.from({ runAsUser: 5 }))));
+    expect([container?.securityContext, container?.workingDir]).toEqual([{ runAsUser: 5 }, '/a']);
+  });
+
+  it('replaces a probe with another action', () => {
+    const probed = overridden({ livenessProbe: { exec: { command: ['true'] } } });
+    const container = containerOf(probed.container(app.livenessProbe(Probe.tcp(80))));
+    expect(container?.livenessProbe).toEqual({ tcpSocket: { port: 80 } });
+  });
+
+  it('replaces the mount of its path whole', () => {
+    const mounted = app.merge({ volumeMounts: [{ name: 'a', mountPath: '/v', subPath: 'a', readOnly: true }] });
+    expect(mounted.volumeMount('v', '/v').toJSON().volumeMounts).toEqual([{ name: 'v', mountPath: '/v' }]);
+  });
+
+  it('replaces a variable with another kind of reference', () => {
+    expect(
+      app
+        .merge({ env: [fromConfigMap] })
+        .envFromSecret('A', 'a', 'key')
+        .toJSON().env,
+    ).toEqual([{ name: 'A', valueFrom: { secretKeyRef: { name: 'a', key: 'key' } } }]);
+  });
+
+  it('leaves the choice between two sources to a still later edit', () => {
+    const contested = app.merge({ env: [fromConfigMap] }).env('A', '1');
+    expect(contested.merge({ env: [{ name: 'A', value: null }] }).toJSON().env).toEqual([fromConfigMap]);
+  });
+
+  it("is added beside an override's narrower item only if the override has undone a call", () => {
+    const [gpu, all, spot] = [
+      { key: 'gpu', operator: 'Exists' },
+      { operator: 'Exists' },
+      { key: 'spot', value: 'a' },
+    ] as const;
+    const tolerant = web.merge({ spec: { template: { spec: { tolerations: [gpu] } } } }).toleration(all);
+    const lists = [tolerant, tolerant.toleration(spot)].map((one) => one.toJSON().spec?.template.spec?.tolerations);
+    expect(lists).toEqual([[gpu], [gpu, all, spot]]);
+  });
 });
 
 it('gives the pods a label that follows an edit', () => {

@@ -40,10 +40,60 @@ it.each<[string, (name: string | undefined) => Builder]>([
   ['.imagePullSecret() of an account', (name) => new ServiceAccount('a').imagePullSecret('a').imagePullSecret(name)],
   ['.ingressClass()', (name) => new Ingress('a').defaultBackend('web', 80).ingressClass(name)],
   ['.serviceName()', (name) => new StatefulSet('db').container(app).serviceName(name as string)],
+  ['new StatefulSet()', (name) => new StatefulSet('db', name as string).container(app)],
   ['.envAllFromSecret()', (name) => app.envAllFromSecret(name as string)],
   ['.user()', (name) => new RoleBinding('a', 'a').user(name)],
 ])("%s treats the name '' as undefined", (_, build) => {
   expect(build('').toJSON()).toStrictEqual(build(undefined).toJSON());
+});
+
+describe('an edit sees an empty name', () => {
+  const withEnv = (container: Container<never>, ...env: object[]) =>
+    new Deployment('web')
+      .container(container)
+      .merge({ spec: { template: { spec: { containers: [{ name: 'app', env }] } } } } as never)
+      .toJSON().spec?.template.spec?.containers[0]?.env;
+  const unset = app.envFromSecret('PW', '', 'key').env('URL', 'db://$(PW)');
+  const url = { name: 'URL', value: 'db://$(PW)' };
+
+  it("of a container's source, and can supply it", () => {
+    expect(withEnv(unset, { name: 'PW', valueFrom: { secretKeyRef: { name: 'mine' } } })).toEqual([
+      { name: 'PW', valueFrom: { secretKeyRef: { name: 'mine', key: 'key' } } },
+      url,
+    ]);
+  });
+
+  it('of a subject, and can supply it', () => {
+    const binding = new RoleBinding('a', 'a').user('').patch([{ op: 'replace', path: '/subjects/0/name', value: 'u' }]);
+    expect(binding.toJSON().subjects).toMatchObject([{ name: 'u' }]);
+  });
+
+  it('that still acts as undefined if the edit leaves it', () => {
+    const ingress = new Ingress('a').defaultBackend('web', 80).set('spec.ingressClassName', 'nginx');
+    expect(withEnv(unset)).toEqual([url]);
+    expect(ingress.ingressClass('').toJSON()).toEqual(ingress.toJSON());
+    expect(new RoleBinding('a', 'a').user('').merge({}).toJSON().subjects).toBeUndefined();
+  });
+});
+
+it("says that an override's second spread constraint needs a labelSelector", () => {
+  const topologySpreadConstraints = ['DoNotSchedule', 'ScheduleAnyway'].map((whenUnsatisfiable) => ({
+    topologyKey: 'zone',
+    maxSkew: 2,
+    whenUnsatisfiable,
+  }));
+  const spread = web
+    .topologySpread('zone')
+    .merge({ spec: { template: { spec: { topologySpreadConstraints } } } } as never);
+  expect(() => spread.toJSON()).toThrow(/a spread constraint for zone .* labelSelector in an edit/);
+});
+
+it("names a Service's port with the protocol '' like a TCP port", () => {
+  const { spec } = new Service('a')
+    .port(80)
+    .ports([{ port: 90, protocol: '' as never }])
+    .toJSON();
+  expect(spec?.ports?.map(({ name }) => name)).toEqual(['port-80', 'port-90']);
 });
 
 it("keeps the '' of .storageClass(), which means no class", () => {

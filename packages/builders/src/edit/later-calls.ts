@@ -9,8 +9,8 @@ import { isObject } from '../is-object.ts';
 import { isReplaced, overlaid, unitedSince } from '../overlay.ts';
 import { ownField, setField } from '../own-field.ts';
 import { canonical } from '../render/canonical.ts';
-import { definitionOf } from '../schema/definitions.ts';
 import { sameJson } from '../syntax/same-json.ts';
+import { hasTwoSources } from './two-sources.ts';
 
 export interface Versions {
   readonly earlier: unknown;
@@ -25,6 +25,8 @@ export interface UndoneCall {
   readonly value: unknown;
   /** The items, if the calls add to a list. */
   readonly items?: readonly unknown[];
+  /** The edit has kept the items, but has given one of them a second source. */
+  readonly isContested?: boolean;
 }
 
 /** A copy of the parts of `draft` that later calls have set. A copy of the whole draft would double the cost of building it. */
@@ -61,7 +63,10 @@ export function undoneCalls(versions: Versions, path: readonly string[] = []): U
   if (Array.isArray(typed)) {
     if (isReplaced(earlier, typed)) return [{ path, value: before }];
     const former: readonly unknown[] = Array.isArray(earlier) ? earlier : [];
-    return loses(addedItems(former, typed)) ? [{ path, value: before, items: namedItems(former, typed) }] : [];
+    const added = addedItems(former, typed);
+    const isLost = loses(added);
+    if (!isLost && !added.some((item) => hasSecondSource(after, item))) return [];
+    return [{ path, value: before, items: namedItems(former, typed), isContested: !isLost }];
   }
   if (!isObject(typed) || Object.keys(typed).length === 0) return loses(typed) ? [{ path, value: before }] : [];
   const wholes = overlaid(earlier, typed)?.wholes ?? [];
@@ -70,6 +75,10 @@ export function undoneCalls(versions: Versions, path: readonly string[] = []): U
     const isWhole = wholes.includes(key) && !sameJson(field.before, field.after);
     return isWhole ? [{ path: [...path, key], value: field.before }] : undoneCalls(field, [...path, key]);
   });
+}
+
+function hasSecondSource(list: unknown, item: unknown): boolean {
+  return Array.isArray(list) && list.some((one) => contains(one, item) && hasTwoSources(one)) && !hasTwoSources(item);
 }
 
 /** The items that the calls have named, also those that the list had already. */
@@ -85,19 +94,12 @@ function addedItems(earlier: readonly unknown[], typed: readonly unknown[]): rea
   return added.length > 0 || typed.some(isObject) ? added : typed;
 }
 
-/** Whether `whole` has each value of `part`. A variable or a volume with two sources has neither. */
+/** Whether `whole` has each value of `part`. */
 export function contains(whole: unknown, part: unknown): boolean {
   if (Array.isArray(part))
     return Array.isArray(whole) && part.every((item) => whole.some((one) => contains(one, item)));
   if (!isObject(part)) return part === undefined || whole === part;
-  if (!isObject(whole) || (hasTwoSources(whole) && !hasTwoSources(part))) return false;
-  return Object.keys(part).every((key) => contains(fieldOf(whole, key), part[key]));
-}
-
-function hasTwoSources({ name, ...fields }: Readonly<Record<string, unknown>>): boolean {
-  if (name === undefined) return false;
-  const isVolumeSource = (key: string): boolean => definitionOf('@core.Volume')?.fields.has(key) === true;
-  return Boolean(fields['value'] && fields['valueFrom']) || Object.keys(fields).filter(isVolumeSource).length > 1;
+  return isObject(whole) && Object.keys(part).every((key) => contains(fieldOf(whole, key), part[key]));
 }
 
 function versionsOf({ earlier, typed, before, after }: Versions, key: string): Versions {

@@ -23,8 +23,8 @@ const unlistedKeys: ReadonlyMap<string, readonly string[]> = new Map([
   ['volumeClaimTemplates', ['metadata', 'name']],
 ]);
 
-/** An item of these lists has one source, so it cannot be merged with another item of its name. */
-const listsOfSources: ReadonlySet<string> = new Set(['env', 'volumes']);
+/** The fields of an item of these lists only make sense together, so a call replaces the item of its key. */
+const listsOfWholes: ReadonlySet<string> = new Set(['env', 'volumeMounts', 'volumes']);
 
 export function repeatCall({ path, value, items }: UndoneCall, draft: object, root: MergeNode): void {
   const place = placeAt(path, root);
@@ -43,9 +43,8 @@ export function withholdLostItems(
   const [list, left] = [listOf(readAt(draft, path)), listOf(readAt(edited, path))];
   const place = placeAt(path, root);
   for (const item of items) {
-    if (left.some((one) => contains(one, item)) || indexOfKey(left, item, place) >= 0) continue;
     const index = indexOfItem(list, item);
-    if (index >= 0) list.splice(index, 1);
+    if (index >= 0 && indexOfKey(left, list[index], place) < 0) list.splice(index, 1);
   }
 }
 
@@ -53,35 +52,36 @@ export function withholdLostItems(
 function withItems(edited: unknown[], items: readonly unknown[], before: readonly unknown[], place: Place): unknown[] {
   const list = [...edited];
   for (const item of items) {
-    if (list.some((one) => contains(one, item))) continue;
-    const index = indexOfKey(list, item, place);
-    if (index < 0) list.push(canonical(before[indexOfItem(before, item)] ?? item));
-    else if (listsOfSources.has(place.name)) list[index] = canonical(item);
-    else list[index] = overwritten(list[index], item, { name: '', node: place.node?.items });
+    const derived = canonical(before[indexOfItem(before, item)] ?? item);
+    const index = indexOfKey(list, derived, place);
+    if (index < 0) list.push(derived);
+    else list[index] = listsOfWholes.has(place.name) ? derived : overwritten(list[index], item, place.node?.items);
   }
   return place.name === 'env' ? keepingReferences(list, before) : list;
 }
 
-/** `edited` with each value of `typed`. Its other fields stay. */
-function overwritten(edited: unknown, typed: unknown, place: Place): unknown {
-  if (contains(edited, typed)) return edited;
-  if (Array.isArray(typed) && keyIn(place) !== undefined) return withItems(listOf(edited), typed, typed, place);
+/** `edited` with each field of `typed`, as its setter writes it: it adds to a list of objects, and replaces any other value whole. */
+function overwritten(edited: unknown, typed: unknown, node: MergeNode | undefined): unknown {
   if (!isObject(edited) || !isObject(typed)) return canonical(typed);
   const copy = { ...edited };
-  for (const [name, value] of Object.entries(typed))
-    setField(copy, name, overwritten(ownField(edited, name), value, { name, node: memberOf(place.node, name) }));
+  for (const [name, value] of Object.entries(typed)) {
+    if (value === undefined) continue;
+    const adds = Array.isArray(value) && value.some(isObject);
+    const place = { name, node: memberOf(node, name) };
+    setField(copy, name, adds ? withItems(listOf(ownField(edited, name)), value, value, place) : canonical(value));
+  }
   return copy;
 }
 
-function keyIn({ name, node }: Place): ((item: unknown) => unknown) | undefined {
-  if (node?.listMapKeys.length) return (item) => identityIn(node)(item as JsonValue);
+/** An item of a list without a key is its own key. */
+function keyOf(item: unknown, { name, node }: Place): unknown {
+  if (node?.listMapKeys.length) return identityIn(node)(item as JsonValue);
   const path = unlistedKeys.get(name);
-  return path && ((item) => readAt(item as object, path));
+  return path === undefined ? item : readAt(item as object, path);
 }
 
 function indexOfKey(list: readonly unknown[], item: unknown, place: Place): number {
-  const keyOf = keyIn(place);
-  return keyOf === undefined ? -1 : list.findIndex((one) => sameJson(keyOf(one), keyOf(item)));
+  return list.findIndex((one) => sameJson(keyOf(one, place), keyOf(item, place)));
 }
 
 function indexOfItem(list: readonly unknown[], item: unknown): number {

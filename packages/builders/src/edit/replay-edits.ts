@@ -5,9 +5,11 @@
 import { canonical } from '../render/canonical.ts';
 import { sameJson } from '../syntax/same-json.ts';
 import type { Edit } from './edit.ts';
+import { readAt } from './field-path.ts';
 import { laterParts, restoreLaterValues, type UndoneCall, undoneCalls } from './later-calls.ts';
 import type { MergeNode } from './merge-node.ts';
 import { repeatCall, withholdLostItems } from './repeat-call.ts';
+import { hasTwoSources } from './two-sources.ts';
 
 /** What the replay needs of a builder. */
 export interface Chain<T> {
@@ -21,13 +23,17 @@ export interface Chain<T> {
 
 /** Few chains have an edit that undoes a call. Only those start again, and pay for a copy of the draft before each edit. */
 export function replayEdits<T extends object>(chain: Chain<T>): T {
+  const repeating = (): T => chain.edits.reduce((one, edit) => runAndRepeat(edit, chain, one), chain.start());
+  const contested: UndoneCall[] = [];
   let draft = chain.start();
   for (const edit of chain.edits) {
     const { after, undone } = outcomeOf(edit, chain.typed, draft);
-    if (undone.length > 0) return chain.edits.reduce((one, next) => runAndRepeat(next, chain, one), chain.start());
+    if (undone.some(({ isContested }) => !isContested)) return repeating();
+    contested.push(...undone);
     draft = after;
   }
-  return draft;
+  // A later edit may have chosen one of the two sources.
+  return contested.some(({ path }) => hasTwoSources(readAt(draft, path))) ? repeating() : draft;
 }
 
 /** A first run shows which items the edit loses. The second runs without them, so that it leaves no changed copy of them behind. */

@@ -1,4 +1,5 @@
 /** ClusterRoleBinding: grants the permissions of a ClusterRole cluster-wide. */
+import { removeNameless } from '../empty-names.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
@@ -39,19 +40,19 @@ class ClusterRoleBindingBuilder<M extends ClusterRoleBindingCalls = ClusterRoleB
 
   /** Adds a service account; a builder needs a namespace of its own, or one given here. */
   serviceAccount(account: string | AccountRef | undefined, namespace?: Named): this {
-    if (account === undefined || account === '') return this;
+    if (account === undefined) return this;
     return this.withSubject(accountSubject(account, namespace));
   }
 
   /** Adds a user. */
   user(name: string | undefined): this {
-    if (name === undefined || name === '') return this;
+    if (name === undefined) return this;
     return this.withSubject(identitySubject('User', name));
   }
 
   /** Adds a group. */
   group(name: string | undefined): this {
-    if (name === undefined || name === '') return this;
+    if (name === undefined) return this;
     return this.withSubject(identitySubject('Group', name));
   }
 
@@ -65,7 +66,8 @@ class ClusterRoleBindingBuilder<M extends ClusterRoleBindingCalls = ClusterRoleB
   }
 
   private withSubject(subject: RbacV1Subject): this {
-    return this.with({ subjects: appended(this.state.fields.subjects, subject) });
+    const next = this.with({ subjects: appended(this.state.fields.subjects, subject) });
+    return subject.name === '' ? next.withSafeguard({ finish: removeNameless(['subjects']) }) : next;
   }
 }
 

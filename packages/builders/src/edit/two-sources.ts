@@ -1,0 +1,17 @@
+/** A merge can leave a variable or a volume with two sources, or a probe with two actions. The API server rejects each. */
+import { isObject } from '../is-object.ts';
+import { definitionOf } from '../schema/definitions.ts';
+
+const variableSources = ['configMapKeyRef', 'fieldRef', 'resourceFieldRef', 'secretKeyRef'];
+const actions = ['exec', 'grpc', 'httpGet', 'tcpSocket'];
+
+/** Whether `value` or a part of it has two sources. */
+export function hasTwoSources(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(hasTwoSources);
+  if (!isObject(value)) return false;
+  const fields = Object.keys(value).filter((key) => key !== 'name' && value[key]);
+  const volumeSources = fields.filter((key) => 'name' in value && definitionOf('@core.Volume')?.fields.has(key));
+  const choices = [['value', 'valueFrom'], variableSources, actions, volumeSources];
+  const hasTwo = (choice: readonly string[]): boolean => choice.filter((key) => fields.includes(key)).length > 1;
+  return choices.some(hasTwo) || Object.values(value).some(hasTwoSources);
+}
