@@ -1,5 +1,5 @@
 /** `Ready` does not claim a generation whose reconcile has not confirmed it. */
-import { ConfigMap, PersistentVolumeClaim } from '@k8sop/builders';
+import { ConfigMap, Container, Job, PersistentVolumeClaim } from '@k8sop/builders';
 import { Condition, Conditions, customResource, type HandlerContext, Operator, Type } from '@k8sop/operator';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { describe, expect, it, vi } from 'vitest';
@@ -85,6 +85,17 @@ describe('while reconciles fail', () => {
     await change(t);
     expect(await readyAfter(t, 1)).toMatchObject({ status });
     isDown = false;
+    expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
+  });
+
+  it('the verdict stays after a Job was deleted', async () => {
+    let isDown = false;
+    const besideJob = (ctx: Ctx) =>
+      ctx.apply(new Job('migrate').container(new Container('app', 'shop:1'))).then(() => ofChildren(ctx));
+    await using t = await testOperator(failingIf(() => isDown, besideJob).owns(Job));
+    await readyAfter(t, 1);
+    isDown = true;
+    await t.delete(Job, 'migrate');
     expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
   });
 

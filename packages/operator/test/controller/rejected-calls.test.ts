@@ -129,12 +129,18 @@ describe('ctx.prune', () => {
 it.each<[string, Step, unknown]>([
   ['leaves it', (ctx) => ctx.delete(Service, 'theirs'), passed],
   [
+    'throws if the operator has applied it',
+    inOrder(applying(new Service('theirs').port(80), { owned: false }), (ctx) => ctx.delete(Service, 'theirs')),
+    failing('is not a child'),
+  ],
+  [
     'throws if it has its UID',
     async (ctx) => ctx.delete(Service, 'theirs', { uid: String((await ctx.get(Service, 'theirs'))?.metadata.uid) }),
     failing('is not a child'),
   ],
 ])('ctx.delete of an object of an owned kind that is no child %s', async (_, remove, outcome) => {
-  await using t = await run(applying(new Service('theirs').port(80), { owned: false }), remove);
+  const theirs = new Service('theirs').namespace('default').port(80).toJSON();
+  await using t = await run((ctx) => ctx.client.create(Service, theirs, { signal: ctx.signal }), remove);
   expect(t.outcomes).toEqual([passed, outcome]);
   expect(await t.get(Service, 'theirs')).toBeDefined();
 });
