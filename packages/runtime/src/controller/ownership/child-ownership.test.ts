@@ -48,9 +48,12 @@ describe('ownership markers', () => {
     }
   });
 
-  it('also reports the RBAC permission needed to delete a child in another namespace', () => {
+  it.each([
+    ['a child in another namespace', child('b')],
+    ['a cluster-scoped child of an undeclared kind', child()],
+  ])('also reports the RBAC permission needed to delete %s', (_, on) => {
     const message = 'call .withFinalizer() and .owns({ kind: ConfigMap, deletable: true })';
-    expect(() => withOwner(child('b'), owner('a'), bare)).toThrow(message);
+    expect(() => withOwner(on, owner('a'), bare)).toThrow(message);
   });
 
   it('keeps references of other owners', () => {
