@@ -7,7 +7,7 @@ import { testOperator } from '../test-operator.ts';
 import { options, Site, site } from './child-fixtures.ts';
 
 const hashAnnotation = 'k8sop.dev/manifest-hash';
-const container = (step: string) => new Container('migrate', 'shop:2').env('STEP', step);
+const container = (step: string) => new Container('migrate', 'shop:2').workingDir('/app').env('STEP', step);
 const onCreate = { on: ['CREATE'], failurePolicy: 'Fail' } as const;
 
 /** The first page of a Site is the step to run. A second page turns `onImmutable` off. */
@@ -39,8 +39,8 @@ async function restart(t: OperatorTest): Promise<void> {
   await t.idle();
 }
 
-const jobOf = (step: string): KubeObject => new Job('migrate').container(container(step)).toJSON();
-const podOf = (step: string): KubeObject => new Pod('migrate').container(container(step)).toJSON();
+const jobOf = (step: string): KubeObject => new Job('migrate').label('tier', 'db').container(container(step)).toJSON();
+const podOf = (step: string): KubeObject => new Pod('migrate').label('tier', 'db').container(container(step)).toJSON();
 
 describe.each<[string, AnyKind, typeof jobOf]>([
   ['Job', Job, jobOf],
@@ -58,6 +58,16 @@ describe.each<[string, AnyKind, typeof jobOf]>([
     await t.idle();
     expect(returned.length).toBeGreaterThan(1);
     expect(t.api.trace.requests({ user: 'operator', verb: 'patch' })).toEqual([]);
+  });
+
+  it('loses a hand edit of a label, and does not run again', async () => {
+    await using t = await start(build);
+    await t.apply(site('1'));
+    const { apiVersion, kind: kindName, metadata } = await t.until(kind, 'migrate');
+    await t.apply({ apiVersion, kind: kindName, metadata: { name: 'migrate', labels: { tier: 'hand' } } });
+    await t.until(kind, 'migrate', (child) => child.metadata.labels?.['tier'] === 'db');
+    await restart(t);
+    expect(returned).toEqual([metadata.uid]);
   });
 
   it('is replaced if its manifest has changed', async () => {

@@ -9,6 +9,7 @@ import { hash } from 'node:crypto';
 import { canonical } from '@k8sop/builders/internal';
 import type { KubeClient } from '../client/kube-client.ts';
 import { isServerStatus } from '../client/status-error.ts';
+import { valueAt } from '../object/json-pointer.ts';
 import { asJson, type KubeObject } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
 import { isKept, isOwnedBy } from '../object/owner-ref.ts';
@@ -38,6 +39,13 @@ export async function unchangedChild<T extends KubeObject>(
   if (live === undefined || live.metadata.deletionTimestamp !== undefined) return undefined;
   const hasMarks = isOwnedBy(live, ownerUid) && (isKept(live) || !isKept(desired));
   return hasMarks && storedHash(live) === hashOf(desired) ? live : undefined;
+}
+
+/** `manifest` with the immutable part of the unchanged child, so that an apply can still revert edits of its other fields. */
+export function withPodSpecOf<T extends KubeObject>(live: T, manifest: T): T {
+  const { spec } = asJson(live);
+  if (manifest.kind === 'Pod') return { ...manifest, spec };
+  return { ...manifest, spec: { ...(asJson(manifest)['spec'] as object), template: valueAt(spec, ['template']) } };
 }
 
 function storedHash({ metadata }: KubeObject): string | undefined {
