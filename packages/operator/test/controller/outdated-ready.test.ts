@@ -88,14 +88,20 @@ describe('while reconciles fail', () => {
     expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
   });
 
-  it('the verdict stays after a Job was deleted', async () => {
+  const job = new Job('migrate').container(new Container('app', 'shop:1'));
+  const besideOther = (ctx: Ctx) => ctx.apply(new ConfigMap('other')).then(() => ofChildren(ctx));
+  const withJob = async (ctx: Ctx) => Condition.readyAs(await ctx.apply(new ConfigMap(ctx.name)), await ctx.apply(job));
+
+  it.each([
+    ['a child that it has not judged', besideOther, (t: OperatorTest) => t.delete(ConfigMap, 'other')],
+    ['a finished Job', withJob, (t: OperatorTest) => t.delete(Job, 'migrate')],
+  ])('the verdict stays after %s was deleted', async (_, ready, remove) => {
     let isDown = false;
-    const besideJob = (ctx: Ctx) =>
-      ctx.apply(new Job('migrate').container(new Container('app', 'shop:1'))).then(() => ofChildren(ctx));
-    await using t = await testOperator(failingIf(() => isDown, besideJob).owns(Job));
+    await using t = await testOperator(failingIf(() => isDown, ready).owns(Job), { workloads: true });
     await readyAfter(t, 1);
+    await t.until(App, 'shop', ({ status }) => status?.conditions?.[0]?.status === 'True');
     isDown = true;
-    await t.delete(Job, 'migrate');
+    await remove(t);
     expect(await readyAfter(t, 1)).toMatchObject({ status: 'True' });
   });
 
