@@ -447,6 +447,14 @@ describe('a merged spread constraint', () => {
     expect(mergedWith({ topologyKey: 'zone', ...change })).toEqual([{ ...own, ...change }]);
   });
 
+  it('gets the default selector of a later call that it would undo, and keeps its other fields', () => {
+    const override = { ...own, maxSkew: 3, minDomains: 2, labelSelector: { matchLabels: { a: 'b' } } };
+    const later = web
+      .merge({ spec: { template: { spec: { topologySpreadConstraints: [override] } } } })
+      .topologySpread('zone');
+    expect(later.toJSON().spec?.template.spec?.topologySpreadConstraints).toEqual([{ ...own, minDomains: 2 }]);
+  });
+
   it('is added if it has a labelSelector', () => {
     const soft = { topologyKey: 'zone', maxSkew: 3, whenUnsatisfiable: 'ScheduleAnyway', labelSelector: {} };
     expect(mergedWith(soft)).toEqual([own, soft]);

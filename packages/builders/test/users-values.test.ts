@@ -76,6 +76,44 @@ describe('an edit sees an empty name', () => {
   });
 });
 
+describe.each(['envFromSecret', 'envFromConfigMap'] as const)("a later .%s() with the name ''", (call) => {
+  const unset = (container: Container<never>) => container[call]('PW', '', 'key');
+
+  it.each([
+    { name: 'PW', value: 'x' },
+    { name: 'PW', valueFrom: { secretKeyRef: { name: 'mine', key: 'a' } } },
+    { name: 'PW', valueFrom: { configMapKeyRef: { name: 'mine', key: 'a' } } },
+    { name: 'PW', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
+  ])('keeps the merged variable %j', (variable) => {
+    const env = [variable];
+    const overridden = new Deployment('web').merge({
+      spec: { template: { spec: { containers: [{ name: 'app', env }] } } },
+    });
+    expect(unset(app.merge({ env })).toJSON().env).toEqual(env);
+    expect(overridden.container(unset(app)).toJSON().spec?.template.spec?.containers[0]?.env).toEqual(env);
+  });
+});
+
+it("keeps an edit's value after other calls with the name ''", () => {
+  const envFrom = [{ secretRef: { name: 'mine' } }];
+  const subjects = [{ kind: 'User', name: 'u' }];
+  expect(app.merge({ envFrom }).envAllFromSecret('').envAllFromConfigMap('').toJSON().envFrom).toEqual(envFrom);
+  expect(new RoleBinding('a', 'a').merge({ subjects }).user('').toJSON().subjects).toEqual(subjects);
+});
+
+it("misses no Service for an edited StatefulSet with the service name ''", () => {
+  const findings = manifests(new StatefulSet('db', '').container(app).merge({})).lint();
+  expect(JSON.stringify(findings)).not.toContain('missing-service');
+});
+
+it("changes a Service's port with the protocol '' like a TCP port", () => {
+  const { spec } = new Service('a')
+    .port(80, 80, { protocol: '' as never })
+    .port(80, 81)
+    .toJSON();
+  expect(spec?.ports).toMatchObject([{ port: 80, targetPort: 81 }]);
+});
+
 it("says that an override's second spread constraint needs a labelSelector", () => {
   const topologySpreadConstraints = ['DoNotSchedule', 'ScheduleAnyway'].map((whenUnsatisfiable) => ({
     topologyKey: 'zone',

@@ -1,6 +1,7 @@
 /** A call that rejects `undefined` does not compile with it, and the API's own types fit. Checked by `typing.e2e.test.ts`, never run. */
 import {
   Container,
+  Deployment,
   IngressRule,
   NetworkPolicy,
   type NetworkPolicyIngress,
@@ -48,3 +49,25 @@ void app.merge({ env, resources }).merge(container).imagePullPolicy(container.im
 void app.imagePullPolicy('always');
 // @ts-expect-error a misspelt field
 void app.merge({ env: [{ name: 'A', valeu: '1' }] });
+
+declare const enumeration: string;
+const web = new Deployment('web');
+
+void app.resizePolicy(enumeration, enumeration);
+void app.port(80, { protocol: enumeration }).namedPort('a', 81, { protocol: enumeration });
+void app
+  .volumeMount('a', '/a', { mountPropagation: enumeration })
+  .volumeMountReadonly('b', '/b', { mountPropagation: enumeration });
+void web
+  .topologySpread('zone', { whenUnsatisfiable: enumeration })
+  .toleration({ operator: enumeration, effect: enumeration });
+// @ts-expect-error a misspelt literal beside an enumeration
+void app.resizePolicy('cpus', enumeration);
+// @ts-expect-error a misspelt literal beside an enumeration
+void web.toleration({ operator: 'Exist', effect: enumeration });
+// @ts-expect-error a misspelt literal
+void app.namedPort('a', 80, { protocol: 'tcp' });
+// @ts-expect-error a misspelt literal
+void app.volumeMount('a', '/a', { mountPropagation: 'none' });
+// @ts-expect-error a misspelt literal
+void web.topologySpread('zone', { whenUnsatisfiable: 'Never' });
