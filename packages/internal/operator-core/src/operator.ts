@@ -532,7 +532,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Limits the operator to these namespaces, also for the kinds that it owns and watches.
+   * Limits the operator to these namespaces, also for the kinds that it owns and watches, so its manifests grant a Role in each instead of a
+   * ClusterRole. A `.watches()` with its own `namespaces` uses those.
    *
    * If a release drops a namespace, the objects there keep their finalizer, and nothing removes it. List that namespace in `.adoptFrom()`.
    * @default all

@@ -31,7 +31,7 @@ export interface WebhookOptions<On extends Operation = Operation> {
   /**
    * Only objects in these namespaces. This is the only way to include `kube-system`, `kube-node-lease`, the operator's own namespace,
    * or a namespace with the label `kubernetes.azure.com/managedby=aks`.
-   * @default those of `.namespaces()` or `.namespaceSelector()`, otherwise all but these
+   * @default those of `.namespaces()` or `.namespaceSelector()`, otherwise all except the namespaces just named
    */
   readonly namespaces?: readonly string[];
   /** Label selector of the objects' namespaces, such as `'team=shop'`. @default as for `namespaces` */
