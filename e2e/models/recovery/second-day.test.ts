@@ -281,6 +281,25 @@ const recipes: readonly Recipe[] = [
   },
   {
     page: patterns,
+    marker: 'restartOnChange',
+    kind: 'Site',
+    async firstDay(run) {
+      await run.t.apply(new Secret('api').data('key', 'a'));
+      await run.put({ secret: 'api' });
+    },
+    behaviours: {
+      async 'changes the pod template for a new value, but not for a new label'({ t }) {
+        const generation = async () => (await t.until(Deployment, 'main')).metadata.generation;
+        await t.apply(new Secret('api').data('key', 'a').label('team', 'b'));
+        await t.idle();
+        expect(await generation()).toBe(1);
+        await t.apply(new Secret('api').data('key', 'b'));
+        await soon(generation).toBe(2);
+      },
+    },
+  },
+  {
+    page: patterns,
     marker: 'Operator.for(Namespace)',
     kind: Namespace,
     async firstDay(run) {
@@ -313,7 +332,7 @@ const recipes: readonly Recipe[] = [
     firstDay: (run) => run.put(),
     behaviours: {
       async 'reports a deleted Secret while its claims exist, and uses the one that a user creates'(run) {
-        await run.t.apply(new PersistentVolumeClaim('data-main-0', '1Gi').label('app', 'main'));
+        await run.t.apply(new PersistentVolumeClaim('data-main-0', '1Gi').labels({ app: 'main', kind: 'Database' }));
         await run.delete(Secret, 'main-auth');
         await run.passMinutes(6, 2);
         await soon(run.events).toContain('main-auth is missing');

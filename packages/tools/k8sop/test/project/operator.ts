@@ -10,7 +10,8 @@ export const WebApp = customResource({
 
 async function reconcile(ctx: HandlerContext<typeof WebApp>): Promise<void> {
   const { image, replicas } = ctx.resource.spec;
-  await ctx.apply(new Deployment(ctx.name).replicas(replicas).container(new Container('app').image(image)));
+  const pods = { app: ctx.name, kind: ctx.resource.kind };
+  await ctx.apply(new Deployment(ctx.name).selector(pods).replicas(replicas).container(new Container('app', image)));
 }
 
 export const operator = Operator.for(WebApp)
