@@ -13,7 +13,7 @@ import { valueAt } from '../object/json-pointer.ts';
 import { asJson, type KubeObject } from '../object/kube-object.ts';
 import { keyOf } from '../object/object-key.ts';
 import { isKept, isOwnedBy } from '../object/owner-ref.ts';
-import type { ApplyRequest } from './object-writer.ts';
+import type { ApplyRequest, ResolvedConflicts } from './object-writer.ts';
 
 export const hashAnnotation = 'k8sop.dev/manifest-hash';
 
@@ -39,6 +39,12 @@ export async function unchangedChild<T extends KubeObject>(
   if (live === undefined || live.metadata.deletionTimestamp !== undefined) return undefined;
   const hasMarks = isOwnedBy(live, ownerUid) && (isKept(live) || !isKept(desired));
   return hasMarks && storedHash(live) === hashOf(desired) ? live : undefined;
+}
+
+/** Whether the apply reverts an edit of a Pod's spec. If that is rejected, only a replacement can revert it. */
+export function takesPodSpec({ kind }: KubeObject, resolved: readonly ResolvedConflicts[]): boolean {
+  const taken = resolved.flatMap(({ action, conflicts }) => (action === 'taken' ? conflicts : []));
+  return kind === 'Pod' && taken.some(({ field }) => field.startsWith('.spec.'));
 }
 
 /** `manifest` with the immutable part of the unchanged child, so that an apply can still revert edits of its other fields. */
