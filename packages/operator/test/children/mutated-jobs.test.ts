@@ -111,11 +111,12 @@ it('replaces a mutated Job without a hash after a restart', async () => {
   expect(successor.metadata.annotations).toHaveProperty([hashAnnotation]);
 });
 
-it('a mutated Pod loses a hand edit of its image', async () => {
+it('replaces a mutated Pod to revert a hand edit of its image', async () => {
   await using t = await start(podOf);
   await t.apply(site('1'));
-  await t.until(Pod, 'migrate');
+  const { uid } = (await t.until(Pod, 'migrate')).metadata;
   const spec = { containers: [{ name: 'migrate', image: 'hand:9' }] };
   await t.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'migrate' }, spec });
-  await t.until(Pod, 'migrate', (pod) => pod.spec.containers[0]?.image === 'mirror/shop:2');
+  const reverted = await t.until(Pod, 'migrate', (pod) => pod.spec.containers[0]?.image === 'mirror/shop:2');
+  expect(reverted.metadata.uid).not.toBe(uid);
 });
