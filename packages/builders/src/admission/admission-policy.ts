@@ -59,7 +59,7 @@ export abstract class AdmissionPolicy<T extends AdmissionPolicyObject> extends C
   /**
    * Matches only objects in namespaces with these labels. Replaces the earlier value, also an edit's.
    *
-   * It rejects `undefined`. To match all, pass `selector ?? {}`; to match nothing, omit the policy.
+   * `undefined` does not compile. To match all, pass `selector ?? {}`; to match nothing, omit the policy.
    */
   namespaceSelector(selector: SelectorLike): this {
     const namespaceSelector = selectorOf(selector);

@@ -95,7 +95,7 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   /**
    * Matches only objects in namespaces with these labels. Replaces the earlier value, also an edit's.
    *
-   * It rejects `undefined`. To match all, pass `selector ?? {}`; to match nothing, omit the webhook.
+   * `undefined` does not compile. To match all, pass `selector ?? {}`; to match nothing, omit the webhook.
    */
   namespaceSelector(selector: SelectorLike): this {
     const namespaceSelector = selectorOf(selector);
@@ -108,7 +108,7 @@ export class Webhook extends Fluent<V1ValidatingWebhook & V1MutatingWebhook> {
   /**
    * Matches only objects with these labels. Replaces the earlier value, also an edit's.
    *
-   * It rejects `undefined`. To match all, pass `selector ?? {}`; to match nothing, omit the webhook.
+   * `undefined` does not compile. To match all, pass `selector ?? {}`; to match nothing, omit the webhook.
    */
   objectSelector(selector: SelectorLike): this {
     const objectSelector = selectorOf(selector);

@@ -97,7 +97,7 @@ export function headline({ read, source }: Plan, quote: (text: string) => string
     ...counted(read.children, 'child', 'children'),
     ...counted(read.others, 'other object', 'other objects'),
   ];
-  const list = new Intl.ListFormat('en-GB').format(parts);
+  const list = new Intl.ListFormat('en-GB').format(parts) || 'no objects';
   return `Read ${list} from ${quote(source)}. Nothing there was changed.`;
 }
 
