@@ -1,7 +1,5 @@
 /** The shortest programs have one writer and lose nothing, and installations of the previous release reach those defaults in place. */
 import assert from 'node:assert/strict';
-import type { V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
-import { parseAllDocuments } from 'yaml';
 import { procedure } from '../../harness/procedure.ts';
 import type { Build } from '../cluster.ts';
 import { firstRollout } from '../database.ts';
@@ -28,28 +26,6 @@ async function rollOut(install: Install, build: Build, count: number): Promise<v
   await install.apply();
   await install.rolledOut();
   await install.settled(count);
-}
-
-/** The generated manifests, but with the log in memory. */
-async function applyWithoutVolumes(install: Install): Promise<void> {
-  const objects = parseAllDocuments(await install.manifests()).map((document) => document.toJS() as V1StatefulSet);
-  const { spec = assert.fail('no spec') } = objects.find(({ kind }) => kind === 'StatefulSet') ?? {};
-  const [container = assert.fail('no container')] = spec.template.spec?.containers ?? [];
-  delete spec.volumeClaimTemplates;
-  delete container.volumeMounts;
-  container.env = container.env?.filter(({ name }) => name !== 'K8SOP_RAFT_DATA_DIR') ?? [];
-  await install.cluster.apply(objects);
-}
-
-/** A pod's volumes are immutable, so the new StatefulSet cannot update the pods that it adopts. */
-async function addVolumes(install: Install): Promise<void> {
-  await install.kubectl('delete', 'statefulset', install.name, '--cascade=orphan');
-  await install.apply();
-  for (const ordinal of [0, 1, 2]) {
-    await install.kubectl('delete', 'pod', `${install.name}-${ordinal}`);
-    await install.settled(3);
-    await votersRecorded(install, 3);
-  }
 }
 
 export const scenarios: readonly Scenario[] = [
@@ -93,7 +69,6 @@ export const scenarios: readonly Scenario[] = [
     },
   },
   {
-    // The steps of the changelog.
     name: 'defaults-from-plaintext',
     needsPreviousRelease: true,
     async run(install) {
@@ -101,12 +76,11 @@ export const scenarios: readonly Scenario[] = [
       Object.assign(install.env, { ELECTION: 'raft', CERTIFICATES: 'none' });
       install.build = previous;
       await install.cluster.addVolumes(install.name, 3);
-      await applyWithoutVolumes(install);
+      await install.apply();
       const { clusterId, generation } = await votersRecorded(install, 3);
       await install.settled(3);
       await using traffic = await Traffic.start(install, ['v1']);
 
-      await addVolumes(install);
       await rollOut(install, current, 3);
       await traffic.reconciled();
       assert.ok(!(await hasPeerCertificate(install)), 'the peers use plaintext');
