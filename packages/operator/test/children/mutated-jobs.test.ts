@@ -117,6 +117,6 @@ it('replaces a mutated Pod to revert a hand edit of its image', async () => {
   const { uid } = (await t.until(Pod, 'migrate')).metadata;
   const spec = { containers: [{ name: 'migrate', image: 'hand:9' }] };
   await t.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'migrate' }, spec });
-  const reverted = await t.until(Pod, 'migrate', (pod) => pod.spec.containers[0]?.image === 'mirror/shop:2');
+  const reverted = await t.until(Pod, 'migrate', (pod) => pod.spec?.containers[0]?.image === 'mirror/shop:2');
   expect(reverted.metadata.uid).not.toBe(uid);
 });
