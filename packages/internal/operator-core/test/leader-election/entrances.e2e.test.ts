@@ -213,14 +213,14 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
     await cluster.write('paid');
     const signal = AbortSignal.timeout(waitMs);
     const configMap = new MembershipConfigMap(cluster.group.client, cluster.group.config(0).settings());
-    const stored = await configMap.read(signal);
-    assert(stored);
     const founder = { id: 2, uuid: crypto.randomUUID() };
-    await configMap.swap(
-      stored,
-      { ...stored.record, clusterId: crypto.randomUUID(), founder, voters: [founder] },
-      signal,
-    );
+    // The leader writes the ConfigMap too, and a swap that it has overtaken stores nothing.
+    await vi.waitFor(async () => {
+      const stored = await configMap.read(signal);
+      assert(stored);
+      const foreign = { ...stored.record, clusterId: crypto.randomUUID(), founder, voters: [founder] };
+      assert(await configMap.swap(stored, foreign, signal));
+    }, waitMs);
     await cluster.reported(/has stopped writing/);
     await expect(cluster.writeOn(0, Buffer.from('lost'))).rejects.toThrow(/another cluster|leadership/);
   });
