@@ -11,7 +11,8 @@ export const WebApp = customResource({
 async function reconcile(ctx: HandlerContext<typeof WebApp>): Promise<void> {
   const { image, replicas } = ctx.resource.spec;
   const pods = { app: ctx.name, kind: ctx.resource.kind };
-  await ctx.apply(new Deployment(ctx.name).selector(pods).replicas(replicas).container(new Container('app', image)));
+  const app = new Container('app', image);
+  await ctx.apply(new Deployment(ctx.name).selector(pods).replicas(replicas).container(app));
 }
 
 export const operator = Operator.for(WebApp)
