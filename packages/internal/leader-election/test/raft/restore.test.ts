@@ -7,6 +7,7 @@ import { finished } from 'node:stream/promises';
 import { StatusError } from '@k8sop/runtime';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
 import { runRaft } from '../../src/command/run-raft.ts';
+import type { MembershipRecord } from '../../src/raft/bootstrap/membership-config-map.ts';
 import { assertPrivateFolder, controlSocketPath } from '../../src/raft/restore/control-socket.ts';
 import { NodeGroup } from './node-group.ts';
 import { type Interceptor, patience, RestorableCluster, runCommand } from './restorable-cluster.ts';
@@ -30,6 +31,19 @@ const forbidPatches: Interceptor = async (step, run) => {
   if (step !== 'jsonPatch') return await run();
   throw new StatusError('User "operator" cannot patch resource "configmaps"', { code: 403, reason: 'Forbidden' });
 };
+
+/** Restores the only voter, whose ConfigMap lacks `holdsState` and gets the `change` just before that step first runs. */
+async function restoreDuring(cluster: RestorableCluster, step: string, change: Partial<MembershipRecord>) {
+  const backup = await cluster.backup();
+  const { holdsState: _, ...unmarked } = await cluster.record(({ holdsState }) => holdsState === true);
+  await cluster.overwrite(unmarked);
+  const changes = [{ ...unmarked, ...change }];
+  cluster.interceptors.set(0, async (current, run) => {
+    for (const record of current === step ? changes.splice(0) : []) await cluster.overwrite(record);
+    return await run();
+  });
+  return await cluster.restore(0, backup);
+}
 
 async function inspect(cluster: RestorableCluster, backup: Uint8Array, ...flags: string[]) {
   const file = join(dirname(cluster.dataDir(0)), 'state.backup');
@@ -216,6 +230,24 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
     expect(await target.restore(0, await source.backup())).toMatchObject({ code: 0 });
     expect(await target.nextGrant()).toMatchObject({ generation: 3, state: { a: '1' } });
     expect(await target.record()).toMatchObject({ clusterId, generation: 3 });
+  });
+
+  it.for(['jsonPatch', 'seal'])(
+    'succeeds if its own leader marks the ConfigMap before %s',
+    async (step, { expect }) => {
+      await using cluster = await clusterWith(1, { a: '1' });
+      const { code, err } = await restoreDuring(cluster, step, { holdsState: true, statefulSet: 'uid' });
+      expect(code, err).toBe(0);
+      expect(await cluster.nextGrant()).toMatchObject({ generation: 2, state: { a: '1' } });
+      expect(await cluster.record()).toMatchObject({ generation: 2, statefulSet: 'uid' });
+    },
+  );
+
+  it('changes nothing after any other change of the ConfigMap', async ({ expect }) => {
+    await using cluster = await clusterWith(1, { a: '1' });
+    const { err } = await restoreDuring(cluster, 'seal', { holdsState: true, cancelledRestore: 'other' });
+    expect(err).toMatch(/nothing was changed: ConfigMap .* has changed; run the command again/);
+    expect(await cluster.nextGrant()).toMatchObject({ generation: 1, state: { a: '1' } });
   });
 
   it('lets one of two concurrent restores win after all disks are lost', async ({ expect }) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SelfDescription } from '../bootstrap/lost-majority.ts';
-import { possibleLoss, type RestoreFacts, restoreVerdict } from './restore-rule.ts';
+import { isMarkedByOwnLeader, possibleLoss, type RestoreFacts, restoreVerdict } from './restore-rule.ts';
 
 type Log = Pick<SelfDescription, 'commit' | 'lastIndex'>;
 
@@ -55,4 +55,9 @@ it('warns before a recovery that a quarantined state can be newer', () => {
   const responses = new Map([...facts.responses].map(([id, node]) => [id, { ...node, holdsQuarantine: id >= 4 }]));
   expect(possibleLoss({ ...facts, responses })).toContain('which can be newer even if this replica led last: 3, 4.');
   expect(possibleLoss(facts)).not.toContain('quarantined');
+});
+
+it('does not attribute a mark in the ConfigMap to its own leader while the majority is lost', () => {
+  const facts = recovery({ commit: 30, lastIndex: 30 }, { commit: 30, lastIndex: 30 });
+  expect(isMarkedByOwnLeader(facts, { ...record, holdsState: true })).toBe(false);
 });

@@ -2,6 +2,7 @@
  * May this replica begin the next generation with a state? Pure. No other replica must be able to lead, so either the majority is
  * lost, or a backup replaces the state of the only voter. A recovery from the replica's own log also needs the newest known log.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { ordinalOf } from '@k8sop/raft-core';
 import {
   hearsLeader,
@@ -50,6 +51,16 @@ export function restoreVerdict(facts: RestoreFacts): RestoreVerdict {
   if (loss.type !== 'alive') return { type: loss.type === 'lost' ? 'proven' : 'suspected', why: loss.why };
   const advice = 'start the silent replicas, on empty volumes only if their own are permanently lost';
   return { type: 'pending', why: `the majority is not proven to be lost (${loss.why}); ${advice}` };
+}
+
+/**
+ * Whether the ConfigMap has only gained `holdsState` or `statefulSet` from this replica. The only voter leads until the restore stops it,
+ * and may write these at any time. In a larger cluster, the same write shows that another replica leads.
+ */
+export function isMarkedByOwnLeader(facts: RestoreFacts, current: MembershipRecord): boolean {
+  const unmarked = (record: MembershipRecord): object => ({ ...record, holdsState: undefined, statefulSet: undefined });
+  const hasChanged = !isDeepStrictEqual(facts.record, current);
+  return isOnlyVoter(facts) && hasChanged && isDeepStrictEqual(unmarked(facts.record), unmarked(current));
 }
 
 /** Which writes the command can lose, for the person who confirms it. */

@@ -15,13 +15,14 @@ import { sleep } from '@k8sop/runtime';
 import { redactedMessageOf } from '@k8sop/runtime/internal';
 import { withinLimit } from '../../within-limit.ts';
 import { describeNode } from '../bootstrap/lost-majority.ts';
-import { nextGeneration, type StoredRecord } from '../bootstrap/membership-config-map.ts';
+import { type MembershipRecord, nextGeneration, type StoredRecord } from '../bootstrap/membership-config-map.ts';
 import type { NodeLifecycle, NodeLifecycleOptions } from '../bootstrap/node-lifecycle.ts';
 import { forbiddenVerb, rbacAdvice } from '../bootstrap/rbac-advice.ts';
 import { type MapSize, memoryShortage } from '../protocol/map-size.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RestorableNode, StagedStorage } from '../protocol/restorable-node.ts';
 import {
+  isMarkedByOwnLeader,
   possibleLoss,
   type RestoreFacts,
   type RestoreSource,
@@ -144,7 +145,7 @@ export class StateRestore {
       const stored = await this.#confirm(proof, signal).catch((error: unknown) => void (problem = error));
       if (stored === undefined) return undefined;
       await node.seal(staged.uuid);
-      problem = await this.#swap(stored, staged);
+      problem = await this.#swap(stored, proof.facts, staged);
       return await this.settle();
     });
     if (storage?.identity.uuid === staged.uuid) return { generation: staged.generation, kept: storage.setAside };
@@ -160,39 +161,50 @@ export class StateRestore {
     const isSameCluster = facts.record.clusterId === record.clusterId && facts.record.generation === record.generation;
     const isSameLog = source === 'backup' || facts.self.lastIndex === self.lastIndex;
     if (!isSameCluster || !isSameLog) throw new Error('the cluster has changed meanwhile; run the command again');
-    const writable = await this.#rewrite(stored);
+    const writable = await this.#rewrite(stored, facts);
     signal.throwIfAborted();
     return writable;
   }
 
   /** Writes the same content. A node that stopped, and then may not write the ConfigMap, could neither commit nor cancel. */
-  async #rewrite(stored: StoredRecord): Promise<StoredRecord> {
+  async #rewrite(stored: StoredRecord, facts: RestoreFacts): Promise<StoredRecord> {
     const { configMap, settings } = this.#options;
-    const written = await this.#request((signal) => configMap.swap(stored, stored.record, signal)).catch(
-      (error: unknown) => {
-        if (forbiddenVerb(error) === undefined) throw error;
-        throw new Error(`${redactedMessageOf(error)}; ${rbacAdvice(settings)}`, { cause: error });
-      },
-    );
+    const written = await this.#update(stored, facts, (record) => record).catch((error: unknown) => {
+      if (forbiddenVerb(error) === undefined) throw error;
+      throw new Error(`${redactedMessageOf(error)}; ${rbacAdvice(settings)}`, { cause: error });
+    });
     if (written === undefined) throw new Error(`ConfigMap ${configMap.name} has changed; run the command again`);
     return written;
   }
 
   /** A failed request may still take effect, so only `settle` knows the outcome. @returns the request's error, if any. */
-  async #swap(stored: StoredRecord, { uuid, generation }: StagedStorage): Promise<unknown> {
-    const { configMap, settings } = this.#options;
-    const { record } = stored;
-    const next = {
-      ...nextGeneration(record, { id: settings.id, uuid }),
+  async #swap(stored: StoredRecord, facts: RestoreFacts, { uuid, generation }: StagedStorage): Promise<unknown> {
+    const restored = (record: MembershipRecord): MembershipRecord => ({
+      ...nextGeneration(record, { id: this.#options.settings.id, uuid }),
       generation,
       restored: true,
       // Without it, empty pods could take this for a reinstall, and bootstrap unasked.
       ...(record.statefulSet === undefined ? {} : { statefulSet: record.statefulSet }),
-    };
-    return await this.#request((signal) => configMap.swap(stored, next, signal)).then(
+    });
+    return await this.#update(stored, facts, restored).then(
       () => undefined,
       (error: unknown) => error,
     );
+  }
+
+  /** A compare-and-swap, which is retried if this replica's own leader was first. @returns undefined after any other change. */
+  async #update(
+    stored: StoredRecord,
+    facts: RestoreFacts,
+    change: (record: MembershipRecord) => MembershipRecord,
+  ): Promise<StoredRecord | undefined> {
+    const { configMap } = this.#options;
+    const written = await this.#request((signal) => configMap.swap(stored, change(stored.record), signal));
+    if (written !== undefined) return written;
+    const current = await this.#request((signal) => configMap.read(signal));
+    const isOwnWrite =
+      current !== undefined && isMarkedByOwnLeader({ ...facts, record: stored.record }, current.record);
+    return isOwnWrite ? await this.#update(current, facts, change) : undefined;
   }
 
   async #awaitDecision(uuid: string): Promise<boolean> {
