@@ -19,7 +19,7 @@ export const names: readonly string[] = [
 ];
 export const passed = { code: 0, stderr: '' };
 
-/** The command of the README's table of uses, for the use that has this package. */
+/** The command that the README's table gives for this package. */
 function installCommand(name: string): string {
   const rows = readFileSync(join(checkout, 'README.md'), 'utf8').split('\n');
   const [command] = rows.filter((row) => row.includes(name)).flatMap((row) => row.match(/npm install [^`]+/) ?? []);
