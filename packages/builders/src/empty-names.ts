@@ -1,7 +1,9 @@
-/** How to undo a call that got `''` for a name, which Helm values and Go programs write for "unset". */
+/**
+ * How to undo a call that got `''` for an optional name, which Helm values and Go programs write for "unset".
+ *
+ * The Secret or ConfigMap of a variable is not optional. Its `''` stays an error, or the pods would restart without the variable.
+ */
 import { readAt, writeAt } from './edit/field-path.ts';
-import { canonical } from './render/canonical.ts';
-import { sameJson } from './syntax/same-json.ts';
 
 /** Restores the name that `earlier` has at `path`, unless a later call has set another. */
 export function restoreName(earlier: object, path: readonly string[]): (draft: object) => void {
@@ -24,15 +26,5 @@ export function removeNameless(path: readonly string[]): (draft: object) => void
 export function restoreBuiltName(earlier: { unchecked(): object }, path: readonly string[]): (draft: object) => void {
   return (draft) => {
     if (readAt(draft, path) === '') writeAt(draft, path, readAt(earlier.unchecked(), path));
-  };
-}
-
-/** Removes `item`, which has an empty name, from the list in `field`, unless an edit has changed it. */
-export function removeUnchanged(field: string, item: object): (draft: object) => void {
-  return (draft) => {
-    const list = readAt(draft, [field]);
-    if (!Array.isArray(list)) return;
-    const others = list.filter((one) => !sameJson(one, canonical(item)));
-    if (others.length < list.length) writeAt(draft, [field], others.length > 0 ? others : undefined);
   };
 }

@@ -41,7 +41,6 @@ it.each<[string, (name: string | undefined) => Builder]>([
   ['.ingressClass()', (name) => new Ingress('a').defaultBackend('web', 80).ingressClass(name)],
   ['.serviceName()', (name) => new StatefulSet('db').container(app).serviceName(name as string)],
   ['new StatefulSet()', (name) => new StatefulSet('db', name as string).container(app)],
-  ['.envAllFromSecret()', (name) => app.envAllFromSecret(name as string)],
   ['.user()', (name) => new RoleBinding('a', 'a').user(name)],
 ])("%s treats the name '' as undefined", (_, build) => {
   expect(build('').toJSON()).toStrictEqual(build(undefined).toJSON());
@@ -70,35 +69,37 @@ describe('an edit sees an empty name', () => {
 
   it('that still acts as undefined if the edit leaves it', () => {
     const ingress = new Ingress('a').defaultBackend('web', 80).set('spec.ingressClassName', 'nginx');
-    expect(withEnv(unset)).toEqual([url]);
     expect(ingress.ingressClass('').toJSON()).toEqual(ingress.toJSON());
     expect(new RoleBinding('a', 'a').user('').merge({}).toJSON().subjects).toBeUndefined();
   });
 });
 
-describe.each(['envFromSecret', 'envFromConfigMap'] as const)("a later .%s() with the name ''", (call) => {
-  const unset = (container: Container<never>) => container[call]('PW', '', 'key');
-
-  it.each([
-    { name: 'PW', value: 'x' },
-    { name: 'PW', valueFrom: { secretKeyRef: { name: 'mine', key: 'a' } } },
-    { name: 'PW', valueFrom: { configMapKeyRef: { name: 'mine', key: 'a' } } },
-    { name: 'PW', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
-  ])('keeps the merged variable %j', (variable) => {
-    const env = [variable];
-    const overridden = new Deployment('web').merge({
-      spec: { template: { spec: { containers: [{ name: 'app', env }] } } },
-    });
-    expect(unset(app.merge({ env })).toJSON().env).toEqual(env);
-    expect(overridden.container(unset(app)).toJSON().spec?.template.spec?.containers[0]?.env).toEqual(env);
+describe.each<[string, (container: Container<never>) => Container<never>]>([
+  ['.envFromSecret()', (container) => container.envFromSecret('PW', '', 'key')],
+  ['an optional .envFromSecret()', (container) => container.envFromSecret('PW', '', 'key', { optional: true })],
+  ['.envFromConfigMap()', (container) => container.envFromConfigMap('PW', '', 'key')],
+  ['.envAllFromSecret()', (container) => container.envAllFromSecret('')],
+  ['.envAllFromConfigMap()', (container) => container.envAllFromConfigMap('')],
+])("%s with the name ''", (_, nameless) => {
+  it.each<[string, Builder]>([
+    ['a container', nameless(app)],
+    ['an edited container', nameless(app.merge({ env: [{ name: 'A', value: 'a' }] }))],
+    ['a workload', new Deployment('web').container(nameless(app))],
+    ['an init container', web.initContainer(nameless(new Container('init', 'init:1')))],
+    ['a sidecar', web.sidecar(nameless(new Container('proxy', 'proxy:1')))],
+  ])('is rejected in %s, so that no pod starts without the variable', (__, builder) => {
+    expect(codesOf(builder)).toEqual(['NAME']);
   });
 });
 
-it("keeps an edit's value after other calls with the name ''", () => {
-  const envFrom = [{ secretRef: { name: 'mine' } }];
+it("keeps an edit's subjects after a call with the name ''", () => {
   const subjects = [{ kind: 'User', name: 'u' }];
-  expect(app.merge({ envFrom }).envAllFromSecret('').envAllFromConfigMap('').toJSON().envFrom).toEqual(envFrom);
   expect(new RoleBinding('a', 'a').merge({ subjects }).user('').toJSON().subjects).toEqual(subjects);
+});
+
+it("gives an account with the namespace '' the namespace of its binding", () => {
+  const binding = new RoleBinding('a', 'a').namespace('shop').serviceAccount(new ServiceAccount('a').namespace(''));
+  expect(binding.toJSON().subjects).toEqual([{ kind: 'ServiceAccount', name: 'a', namespace: 'shop' }]);
 });
 
 it("misses no Service for an edited StatefulSet with the service name ''", () => {

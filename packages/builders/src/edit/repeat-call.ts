@@ -1,5 +1,4 @@
 /** Applies a typed call again to a draft in which an edit has undone it. */
-import type { V1EnvVar } from '../gen/core/v1.ts';
 import { isObject } from '../is-object.ts';
 import { ownField, setField } from '../own-field.ts';
 import { canonical } from '../render/canonical.ts';
@@ -34,7 +33,7 @@ export function repeatCall({ path, value, items }: UndoneCall, draft: object, ro
   writeAt(draft, path, withItems(listOf(readAt(draft, path)), items, listOf(value), place));
 }
 
-/** Removes those of the call's items from `draft` of which `edited` has no version, and the unset variables that it has changed. */
+/** Removes those of the call's items from `draft` of which `edited` has no version. */
 export function withholdLostItems(
   { path, items = [] }: UndoneCall,
   draft: object,
@@ -45,34 +44,8 @@ export function withholdLostItems(
   const place = placeAt(path, root);
   for (const item of items) {
     const index = indexOfItem(list, item);
-    if (index < 0) continue;
-    const version = left[indexOfKey(left, list[index], place)];
-    if (version === undefined || yieldsTo(left, item)) list.splice(index, 1);
-    else withholdUnsetVariables(list[index], version);
+    if (index >= 0 && indexOfKey(left, list[index], place) < 0) list.splice(index, 1);
   }
-}
-
-function withholdUnsetVariables(container: unknown, edited: unknown): void {
-  if (!isObject(container) || !isObject(edited)) return;
-  const env = ownField(container, 'env');
-  if (!Array.isArray(env)) return;
-  const left = listOf(ownField(edited, 'env'));
-  setField(
-    container,
-    'env',
-    env.filter((variable) => !yieldsTo(left, variable)),
-  );
-}
-
-/** Whether `item` is an unset variable that an edit has changed. */
-function yieldsTo(edited: readonly unknown[], item: unknown): boolean {
-  return isUnsetVariable(item) && !edited.some((one) => sameJson(one, item));
-}
-
-/** A call that got `''` for the name of its Secret or ConfigMap sets nothing, so it wins over no edit. */
-function isUnsetVariable(item: unknown): boolean {
-  const source = (item as V1EnvVar | null | undefined)?.valueFrom;
-  return (source?.secretKeyRef ?? source?.configMapKeyRef)?.name === '';
 }
 
 /** `before` is the list before the edit, in which the items also have their derived values. */
@@ -84,8 +57,7 @@ function withItems(edited: unknown[], items: readonly unknown[], before: readonl
     // The default selector of a spread constraint is part of its call.
     const written = place.name === 'topologySpreadConstraints' ? derived : item;
     if (index < 0) list.push(derived);
-    else if (!listsOfWholes.has(place.name)) list[index] = overwritten(list[index], written, place.node?.items);
-    else if (!isUnsetVariable(item)) list[index] = derived;
+    else list[index] = listsOfWholes.has(place.name) ? derived : overwritten(list[index], written, place.node?.items);
   }
   return place.name === 'env' ? keepingReferences(list, before) : list;
 }
