@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { RaftError } from '@k8sop/raft-core';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { RaftConfig } from '../raft-config.ts';
 import { RaftThread, type RaftThreadListener } from './raft-thread.ts';
 
@@ -25,6 +25,19 @@ describe('a proposal', () => {
     const command = new Uint8Array(1_000);
     await expect(thread.propose(command)).rejects.toThrow(RaftError); // the node has not started
     expect(command.buffer.detached).toBe(true);
+  });
+});
+
+describe('a consensus thread that cannot open its storage', () => {
+  it('reports the code of that error, also to a busy main thread', { timeout: 60_000 }, async () => {
+    const notADirectory = import.meta.filename;
+    const settings = new RaftConfig('file').nodeId(0).peers({ 0: '127.0.0.1:1' }).dataDir(notADirectory).settings();
+    // During such a pause, a message and an uncaught error of the thread can both arrive, and Node reports them in either order.
+    const pauses = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5), 1);
+    onTestFinished(() => clearInterval(pauses));
+    for (let start = 0; start < 8; start++) {
+      await expect(RaftThread.open(settings, listener)).rejects.toMatchObject({ code: 'STORAGE_FAILED' });
+    }
   });
 });
 

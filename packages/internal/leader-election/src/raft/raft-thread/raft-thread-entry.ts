@@ -82,7 +82,7 @@ async function openNode(): Promise<{ node: RaftNode; onDisk?: NodeOnDisk }> {
     return { node: opened.node, onDisk: opened };
   } catch (error) {
     post({ type: 'fatal', error: plainError(error) });
-    throw error;
+    return process.exit(1); // exits only this thread; a thrown error could overtake the message, and hide its code
   }
 }
 
