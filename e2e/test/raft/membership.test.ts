@@ -1,4 +1,5 @@
 /** Processes join and leave a cluster as their StatefulSet is scaled. */
+import { setTimeout as sleepMs } from 'node:timers/promises';
 import { operatorName } from '@k8sop/app-ha-webapp-operator/src/names.ts';
 import { describe, expect, it } from 'vitest';
 import type { MembershipRecord } from '../../../packages/internal/leader-election/src/raft/bootstrap/membership-config-map.ts';
@@ -95,6 +96,25 @@ describe('a scale-down', { timeout: 120_000 }, () => {
       expect(stage.server.oracle.overlaps).toEqual([]);
     },
   );
+
+  it('lets the only voter wait for a successor that is frozen (orderly-departure)', async () => {
+    const stage = await openBusyStage();
+    await stage.scale(1, { from: 1 }); // so that replica 1 bootstraps the cluster
+    stage.start(1);
+    await stage.awaitVoters(1);
+    await stage.scale(2);
+    stage.start(0);
+    await stage.replica(0).logged(({ leader }) => leader === 1);
+    await stage.scale(1);
+    stage.replica(0).signal('SIGSTOP');
+    const stopped = stage.replica(1).stop();
+    await sleepMs(2_500); // the fault itself, which outlasts the connections
+    stage.replica(0).signal('SIGCONT');
+    await stopped;
+    expect(stage.replica(1).lines.find(({ msg }) => msg === 'raft: node stops')).toMatchObject({ left: true });
+    await stage.replica(0).leads();
+    expect(stage.server.oracle.overlaps).toEqual([]);
+  });
 
   it('to zero with memory storage lets the first new pod bootstrap the next generation', async () => {
     const stage = await openBusyStage({ disk: false });

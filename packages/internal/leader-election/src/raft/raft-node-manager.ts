@@ -230,7 +230,8 @@ export class RaftNodeManager implements AsyncDisposable {
     const departure = this.#hasFailed || node?.status() === undefined ? undefined : this.#departureOf(node);
     await departure?.begin('ends');
     await this.election[Symbol.asyncDispose]().catch(() => {}); // the node's failure, which has been reported
-    if (await departure?.transferAgain()) await departure?.leave();
+    await departure?.transferAgain();
+    await departure?.leave();
     this.#closed.abort(this.#stop.signal.reason);
     await this.#background;
   }

@@ -180,6 +180,7 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
   // With raft-core, the author changes the members. An operator in memory has no state to keep.
   it.each([withClient, withExpect])(
     '$name promotes a learner before the only voter in memory stops',
+    { concurrent: false }, // a node that stops has time limits, and other clusters would share its event loop
     async (entrance) => {
       await using cluster = await EnteredCluster.start(entrance, 2, 'memory');
       const leader = await cluster.write('paid');

@@ -3,7 +3,6 @@
  * back. No method rejects, because a node that has failed reports that itself.
  */
 import { type Clock, sleep } from '@k8sop/runtime';
-import type { MemberState } from '../protocol/participating-node.ts';
 import type { TransferRequest } from '../protocol/transfer-request.ts';
 
 export interface DepartureOptions {
@@ -11,8 +10,7 @@ export interface DepartureOptions {
     /** Resolves with whether another node leads now. */
     transfer(request: TransferRequest): Promise<boolean>;
     /** Resolves with whether the node has left. */
-    leave(limitMs: number): Promise<boolean>;
-    memberState(): Promise<MemberState>;
+    leaveBeforeStop(): Promise<boolean>;
   };
   readonly isInMemory: boolean;
   readonly isScaledAway: () => Promise<boolean>;
@@ -21,8 +19,6 @@ export interface DepartureOptions {
   readonly signal: AbortSignal;
 }
 
-/** How long a process that stops waits for the others to remove it. */
-const leaveLimitMs = { memory: 1_000, scaledAway: 5_000 };
 /** The successor's first writes have priority: on one host, this process's shutdown would take CPU from them. */
 const successorsTurnMs = 50;
 
@@ -48,16 +44,12 @@ export class Departure {
     return (await this.begin('ends')) && (await this.#transfer('over'));
   }
 
-  /** Removes this member if it stops permanently. The node must no longer lead, or ask to join. */
+  /**
+   * Removes this member if it stops permanently. Call it also after a transfer that has failed, because the others may have no majority
+   * without this vote. The node must no longer ask to join.
+   */
   async leave(): Promise<boolean> {
-    const { node, isInMemory } = this.#options;
-    if (!this.#isPermanent) return false;
-    try {
-      const { member } = await node.memberState();
-      return member && (await node.leave(isInMemory ? leaveLimitMs.memory : leaveLimitMs.scaledAway));
-    } catch {
-      return false; // the others continue without it
-    }
+    return this.#isPermanent && (await this.#options.node.leaveBeforeStop().catch(() => false));
   }
 
   async #begin(work: TransferRequest['work']): Promise<boolean> {

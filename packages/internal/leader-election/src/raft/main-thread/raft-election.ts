@@ -200,7 +200,7 @@ class RaftElection implements OpenElection {
       thread.beginStopping();
       const transferred = await this.#departure.transferAgain();
       this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops')); // stops the join requests
-      const left = transferred && (await this.#departure.leave());
+      const left = await this.#departure.leave();
       this.#logger.info('raft: node stops', { transferred, left });
     }
     this.#stop.abort(new RuntimeError('SHUTTING_DOWN', 'the process stops'));

@@ -192,9 +192,8 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     this.#send({ type: 'replicas', replicas });
   }
 
-  /** Leaves the cluster permanently; false when that was not possible within the limit. */
-  async leave(limitMs: number): Promise<boolean> {
-    return (await this.#ask({ type: 'leave', limitMs })) as boolean;
+  async leaveBeforeStop(): Promise<boolean> {
+    return (await this.#ask({ type: 'leaveBeforeStop' })) as boolean;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -22,9 +22,6 @@ export function localNode(
     identify: (id, limitMs) => node.identify(id, limitMs, signal),
     ask: (contact, cluster) => node.ask(contact, signal, cluster),
     transfer: (request) => node.transferLeadership(request),
-    leave: async (limitMs) => {
-      await node.leave(limitMs, signal);
-      return true;
-    },
+    leaveBeforeStop: () => node.leaveBeforeStop(signal),
   };
 }

@@ -3,14 +3,7 @@
  */
 import { monotonicClock } from '@k8sop/raft-core/node';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type ConfigurationChange,
-  isRaftError,
-  type Member,
-  type NodeId,
-  type RaftDriver,
-  type RaftStatus,
-} from '@k8sop/raft-core';
+import { isRaftError, type Member, type NodeId, type RaftDriver, type RaftStatus } from '@k8sop/raft-core';
 import type { TransferRequest } from '../protocol/transfer-request.ts';
 import type { MembershipLoop } from './membership-loop.ts';
 import type { PeerReachability } from './peer-reachability.ts';
@@ -25,7 +18,9 @@ export interface LeadershipTransferOptions {
 }
 
 /** How long a node that stops permanently waits for its only possible successor to catch up and to be promoted. */
-const promotionLimitMs = 5_000;
+const promotionLimitMs = 10_000;
+/** Each attempt writes the membership ConfigMap. */
+const promotionRetryMs = 500;
 
 export class LeadershipTransfer {
   readonly #options: LeadershipTransferOptions;
@@ -87,53 +82,63 @@ export class LeadershipTransfer {
    * replica that has what the others lack, such as a route to the API server.
    */
   #successor(): NodeId | undefined {
-    const { id: self, configuration, peers, timing, commit } = this.#options.driver().status();
+    const { id: self, configuration, peers, commit } = this.#options.driver().status();
     const voters = new Set(configuration.voters.map((voter) => voter.id).filter((voter) => voter !== self));
-    const isHere = ({ id, seenMsAgo }: RaftStatus['peers'][number]): boolean =>
-      voters.has(id) &&
-      !this.#options.reachability.isUnreachable(id) &&
-      seenMsAgo >= 0 &&
-      seenMsAgo <= 2 * timing.electionTimeoutMs;
-    const here = peers.filter(isHere).sort((a, b) => a.id - b.id);
+    const here = peers.filter((peer) => voters.has(peer.id) && this.#isHere(peer)).sort((a, b) => a.id - b.id);
     const next = [...here.filter(({ id }) => id > self), ...here].find(({ match }) => match >= commit);
     return (next ?? here.sort((a, b) => b.match - a.match)[0])?.id;
   }
 
   /**
    * Without another voter the state would be lost with this node, and the cluster would wait for it forever. A learner
-   * that has only just joined has to catch up first.
+   * that has only just joined has to catch up first, and one that stalls has to respond again.
    */
   async #promoteSuccessor(): Promise<void> {
     const limitAtMs = monotonicClock.nowMs() + promotionLimitMs;
-    let best = this.#bestLearner();
-    while (best !== undefined && !best.caughtUp && monotonicClock.nowMs() < limitAtMs) {
-      await sleep(5);
-      best = this.#bestLearner();
+    let reason = 'no learner responds and has caught up';
+    while (this.#learnersOfOnlyVoter().length > 0) {
+      const leftMs = limitAtMs - monotonicClock.nowMs();
+      if (leftMs <= 0) {
+        this.#options.problem(`this node is stopping, and there is no member to transfer leadership to: ${reason}`);
+        return;
+      }
+      const member = this.#bestLearner();
+      if (member === undefined) {
+        await sleep(5);
+        continue;
+      }
+      reason = 'the promotion of a learner has not finished';
+      const changed = this.#options.membership
+        .change({ transition: 'auto', steps: [{ type: 'addVoter', member }] })
+        .catch(async (error: Error) => {
+          reason = error.message;
+          await sleep(promotionRetryMs);
+        });
+      await Promise.race([changed, sleep(leftMs, undefined, { ref: false })]);
     }
-    if (best === undefined) return;
-    const change: ConfigurationChange = { transition: 'auto', steps: [{ type: 'addVoter', member: best.member }] };
-    const changed = this.#options.membership.change(change).catch((error: Error) => {
-      this.#options.problem(
-        `this node is stopping, and there is no member to transfer leadership to: ${error.message}`,
-      );
-    });
-    await Promise.race([changed, sleep(promotionLimitMs, undefined, { ref: false })]);
   }
 
-  /** The connected learner with the longest log, if this node is the only voter. */
-  #bestLearner(): { readonly member: Member; readonly caughtUp: boolean } | undefined {
-    const { id: self, configuration, peers } = this.#options.driver().status();
-    if (configuration.voters.some(({ id }) => id !== self)) return undefined;
-    const known = new Map(peers.map((peer) => [peer.id, peer]));
-    const [best] = configuration.learners
-      .filter(({ id }) => !this.#options.reachability.isUnreachable(id))
-      .map((member) => ({
-        member,
-        match: known.get(member.id)?.match ?? 0,
-        caughtUp: known.get(member.id)?.caughtUp ?? false,
-      }))
+  /** The learners that may still succeed this node. None if it does not lead, or if there is another voter. */
+  #learnersOfOnlyVoter(): readonly Member[] {
+    const { driver, reachability } = this.#options;
+    const { id: self, role, configuration } = driver().status();
+    if (role !== 'leader' || configuration.voters.some(({ id }) => id !== self)) return [];
+    return configuration.learners.filter(({ id }) => !reachability.isGone(id));
+  }
+
+  /** The learner with the longest log, among those that have caught up and responded recently. */
+  #bestLearner(): Member | undefined {
+    const { configuration, peers } = this.#options.driver().status();
+    const [best] = peers
+      .filter((peer) => peer.caughtUp && this.#isHere(peer) && configuration.learners.some(({ id }) => id === peer.id))
       .sort((a, b) => b.match - a.match);
-    return best;
+    return configuration.learners.find(({ id }) => id === best?.id);
+  }
+
+  /** Whether the peer is connected, and has responded recently. */
+  #isHere({ id, seenMsAgo }: RaftStatus['peers'][number]): boolean {
+    const { electionTimeoutMs } = this.#options.driver().status().timing;
+    return !this.#options.reachability.isUnreachable(id) && seenMsAgo >= 0 && seenMsAgo <= 2 * electionTimeoutMs;
   }
 
   #isAlone(): boolean {

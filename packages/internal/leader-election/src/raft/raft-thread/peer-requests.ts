@@ -44,19 +44,23 @@ export async function askToJoin(
   return await driver.join(contact, { signal, cluster }).catch((error: unknown) => assertUnreachable(error, problem));
 }
 
+export interface LeaveOptions {
+  readonly limitMs: number;
+  readonly signal: AbortSignal;
+  /** Whether to give up before the limit. */
+  readonly givesUp?: () => boolean;
+}
+
 /**
  * Leaves the cluster permanently: leadership is transferred, then the leader removes this node, which should be stopped
  * then.
  * @throws `RAFT_CHANGE_REFUSED` with the last reason when that was not possible within `limitMs`.
  */
-export async function leaveCluster(
-  driver: RaftDriver,
-  { limitMs, signal }: { readonly limitMs: number; readonly signal: AbortSignal },
-): Promise<void> {
+export async function leaveCluster(driver: RaftDriver, { limitMs, signal, givesUp }: LeaveOptions): Promise<void> {
   const limitAtMs = monotonicClock.nowMs() + limitMs;
   let reason = 'no leader is known';
   let named: NodeId = 0;
-  for (let attempt = 0; monotonicClock.nowMs() < limitAtMs; attempt++) {
+  for (let attempt = 0; monotonicClock.nowMs() < limitAtMs && !givesUp?.(); attempt++) {
     signal.throwIfAborted();
     const { id: own, role, leaderId, configuration } = driver.status();
     // A node that has been removed already hears of no new leader, so the other members are asked for it.

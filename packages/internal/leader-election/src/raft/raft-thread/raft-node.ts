@@ -79,6 +79,8 @@ export interface RaftNodePorts {
  * enough, and then asks its address to identify itself. This limit lets both fit.
  */
 const identifyLimitMs = 2_000;
+/** How long a node that stops waits for the others to remove it. An operator's shutdown has 20 s after its reconciles. */
+const leaveLimitMs = 10_000;
 
 export class RaftNode implements AsyncDisposable {
   readonly #settings: RaftSettings;
@@ -107,6 +109,7 @@ export class RaftNode implements AsyncDisposable {
   #membership: MembershipLoop | undefined;
   #writes: WriteGate | undefined;
   #transfer: LeadershipTransfer | undefined;
+  #reachability: PeerReachability | undefined;
   #replicas: WantedReplicas = { admitted: undefined, kept: undefined };
 
   private constructor(settings: RaftSettings, ports: RaftNodePorts, store: LogStore, storage: OpenedStorage) {
@@ -154,7 +157,9 @@ export class RaftNode implements AsyncDisposable {
       ...(certificates === undefined ? {} : { onCertificates: certificates }),
       onCloned: (error) => this.#stopAsClone(error),
     });
-    const reachability = new PeerReachability();
+    const hasDisks = dataDir !== undefined;
+    const reachability = new PeerReachability({ hasDisks });
+    this.#reachability = reachability;
     const driver = await startRaftDriver({
       id,
       store: this.#store,
@@ -199,7 +204,7 @@ export class RaftNode implements AsyncDisposable {
     const membership = new MembershipLoop({
       driver,
       maxVoters,
-      hasDisks: dataDir !== undefined,
+      hasDisks,
       record,
       problem,
       stopping,
@@ -329,6 +334,21 @@ export class RaftNode implements AsyncDisposable {
   /** @throws `RAFT_CHANGE_REFUSED` if the node could not leave within `limitMs`. */
   async leave(limitMs: number, signal: AbortSignal): Promise<void> {
     await leaveCluster(this.driver, { limitMs, signal });
+  }
+
+  /**
+   * Leaves as a node that stops permanently, and keeps voting until then. Resolves with false if it is no member.
+   * @throws `RAFT_CHANGE_REFUSED` if it is the only voter, or the others do not remove it in time.
+   */
+  async leaveBeforeStop(signal: AbortSignal): Promise<boolean> {
+    if (!this.memberState().member) return false;
+    const givesUp = (): boolean => {
+      const { id: own, configuration } = this.driver.status();
+      const present = configuration.voters.filter(({ id }) => !this.#reachability?.isGone(id));
+      return present.every(({ id }) => id === own) || present.length * 2 <= configuration.voters.length;
+    };
+    await leaveCluster(this.driver, { limitMs: leaveLimitMs, signal, givesUp });
+    return true;
   }
 
   /** Stops the running node, and bootstraps a cluster on the storage, which must still be empty. */

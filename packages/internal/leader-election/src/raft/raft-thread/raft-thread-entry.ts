@@ -140,7 +140,7 @@ async function receive(message: ToThread): Promise<void> {
     case 'report':
     case 'identify':
     case 'ask':
-    case 'leave':
+    case 'leaveBeforeStop':
     case 'propose':
     case 'read':
     case 'list':
@@ -177,11 +177,8 @@ async function respond(message: ThreadRequest): Promise<unknown> {
       return await node.identify(message.id, message.limitMs, shutdown.signal);
     case 'ask':
       return await node.ask(message.contact, shutdown.signal, message.cluster);
-    case 'leave':
-      return await node.leave(message.limitMs, shutdown.signal).then(
-        () => true,
-        () => false,
-      );
+    case 'leaveBeforeStop':
+      return await node.leaveBeforeStop(shutdown.signal);
     case 'propose':
       return await node.propose(message.command, { signal: shutdown.signal });
     case 'read':
