@@ -3,14 +3,14 @@ import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startApiServer } from '@k8sop/apiserver';
 import { describe, expect, it, vi } from 'vitest';
-import { shopOperator } from '../../packages/tools/cli/test/fixtures/shop-operator.ts';
+import { shopOperator } from '../../packages/tools/cli/test/fixtures/shop/shop-operator.ts';
 import { RunningOperator } from '../../packages/internal/operator-core/test/running-operator.ts';
 import { procedure } from '../harness/procedure.ts';
 import { adviceOf, UserProject } from '../harness/user-project.ts';
 
-vi.setConfig({ testTimeout: 600_000 }); // the tests share the machine, and each deploy waits for 10 s
+vi.setConfig({ testTimeout: 1_200_000 }); // only ends a hang: the tests share the cores, so each can take as long as the whole file
 
-const operator = join(import.meta.dirname, '../../packages/tools/cli/test/fixtures/shop-operator.ts');
+const operator = join(import.meta.dirname, '../../packages/tools/cli/test/fixtures/shop/shop-operator.ts');
 const takeover = join(import.meta.dirname, '../takeover');
 const names = { 'my-operator': 'shop', webapp: 'shop', 'old-name': 'shop', uninstall: 'uninstall --yes' };
 const deploying = (excerpt: string): string => procedure('guide/deploying.md', excerpt, names);

@@ -70,7 +70,7 @@ it('a rollback with Helm replaces every pod of the failed revision', { timeout: 
   const api = await startApiServer({ workloads: true });
   onTestFinished(() => api.stop());
   await using project = await UserProject.create(api.kubeconfig());
-  const operator = join(root, 'packages/tools/cli/test/fixtures/shop-operator.ts');
+  const operator = join(root, 'packages/tools/cli/test/fixtures/shop/shop-operator.ts');
   await project.configure({ operator, env: { ELECTION: 'raft' } });
   const rollout = 'kubectl rollout status sts shop --timeout 2m';
   await project.paste('npx k8sop manifests --helm chart --image shop:1');

@@ -9,9 +9,9 @@ import { k8sopArguments } from '../../../../e2e/harness/package-sources.ts';
 import { Kubectl } from '../../apiserver/test/kubectl-binary.ts';
 
 const k8sop = [process.execPath, ...k8sopArguments];
-const module = join(import.meta.dirname, 'fixtures/shop-operator.ts');
+const module = join(import.meta.dirname, 'fixtures/shop/shop-operator.ts');
 const shop = JSON.stringify({ apiVersion: 'shop.example.com/v1', kind: 'Shop', metadata: { name: 'main' }, spec: {} });
-vi.setConfig({ testTimeout: 300_000 }); // the tests share the machine, and each starts up to ten processes
+vi.setConfig({ testTimeout: 1_200_000 }); // only ends a hang: the tests share the cores, so each can take as long as the whole file
 
 interface Result {
   readonly code: number | null;

@@ -18,7 +18,7 @@ import type { Step } from '../src/commands/installation/rollout-steps.ts';
 import { clusterOf, deploy, uninstall } from '../../../../e2e/models/deploy/commands.ts';
 import { type Running, Scheduler } from '../../../../e2e/models/deploy/scheduler.ts';
 import { clientOf } from '../../../../e2e/models/deploy/world.ts';
-import { shopOperator } from './fixtures/shop-operator.ts';
+import { shopOperator } from './fixtures/shop/shop-operator.ts';
 
 export const signal: AbortSignal = new AbortController().signal;
 
