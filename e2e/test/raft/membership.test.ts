@@ -97,7 +97,7 @@ describe('a scale-down', { timeout: 120_000 }, () => {
     },
   );
 
-  it('lets the only voter wait for a successor that is frozen (orderly-departure)', async () => {
+  it('lets the only voter wait for a successor that is frozen (invariant `orderly-departure`)', async () => {
     const stage = await openBusyStage();
     await stage.scale(1, { from: 1 }); // so that replica 1 bootstraps the cluster
     stage.start(1);

@@ -366,6 +366,7 @@ export class RaftNodeManager implements AsyncDisposable {
     return new Departure({
       node: localNode(node, this.#settings, signal),
       isInMemory: this.#settings.dataDir === undefined,
+      canHoldState: true,
       isScaledAway: async () => this.#replicas.isStatefulSet && (await this.#membership?.isScaledAway()) === true,
       clock: systemClock,
       signal,

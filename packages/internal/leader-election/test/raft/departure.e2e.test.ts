@@ -1,4 +1,4 @@
-/** `orderly-departure`, with nodes in memory. `e2e/test/raft/membership.test.ts` has a scale-down of operators with disks. */
+/** The invariant `orderly-departure`, with nodes in memory. `e2e/test/raft/membership.test.ts` has a scale-down of operators with disks. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { RaftNodeManager } from '@k8sop/leader-election';
 import { describe, expect, it } from 'vitest';

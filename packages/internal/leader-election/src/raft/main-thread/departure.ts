@@ -10,15 +10,22 @@ export interface DepartureOptions {
     /** Resolves with whether another node leads now. */
     transfer(request: TransferRequest): Promise<boolean>;
     /** Resolves with whether the node has left. */
-    leaveBeforeStop(): Promise<boolean>;
+    leaveBeforeStop(limitMs: number): Promise<boolean>;
   };
   readonly isInMemory: boolean;
+  /** False for an operator in memory, which rejects each write. */
+  readonly canHoldState: boolean;
   readonly isScaledAway: () => Promise<boolean>;
   readonly clock: Clock;
   /** Aborted when the node is closed. */
   readonly signal: AbortSignal;
 }
 
+/**
+ * How long a process that stops waits for the others to remove it. Operators that stop together cannot remove each other, and so wait
+ * for the whole limit. An operator's shutdown has 20 s after its reconciles.
+ */
+const leaveLimitMs = { withState: 10_000, withoutState: 1_000 };
 /** The successor's first writes have priority: on one host, this process's shutdown would take CPU from them. */
 const successorsTurnMs = 50;
 
@@ -49,7 +56,9 @@ export class Departure {
    * without this vote. The node must no longer ask to join.
    */
   async leave(): Promise<boolean> {
-    return this.#isPermanent && (await this.#options.node.leaveBeforeStop().catch(() => false));
+    const { node, canHoldState } = this.#options;
+    const limitMs = canHoldState ? leaveLimitMs.withState : leaveLimitMs.withoutState;
+    return this.#isPermanent && (await node.leaveBeforeStop(limitMs).catch(() => false));
   }
 
   async #begin(work: TransferRequest['work']): Promise<boolean> {

@@ -167,6 +167,7 @@ class RaftElection implements OpenElection {
     this.#departure = new Departure({
       node: thread,
       isInMemory: this.#settings.dataDir === undefined,
+      canHoldState: this.#settings.dataDir !== undefined,
       isScaledAway: () => membership.isScaledAway(),
       clock: this.#ports.clock,
       signal: this.#stop.signal,

@@ -192,8 +192,8 @@ export class RaftThread implements AsyncDisposable, ParticipatingNode {
     this.#send({ type: 'replicas', replicas });
   }
 
-  async leaveBeforeStop(): Promise<boolean> {
-    return (await this.#ask({ type: 'leaveBeforeStop' })) as boolean;
+  async leaveBeforeStop(limitMs: number): Promise<boolean> {
+    return (await this.#ask({ type: 'leaveBeforeStop', limitMs })) as boolean;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

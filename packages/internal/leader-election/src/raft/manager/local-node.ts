@@ -22,6 +22,6 @@ export function localNode(
     identify: (id, limitMs) => node.identify(id, limitMs, signal),
     ask: (contact, cluster) => node.ask(contact, signal, cluster),
     transfer: (request) => node.transferLeadership(request),
-    leaveBeforeStop: () => node.leaveBeforeStop(signal),
+    leaveBeforeStop: (limitMs) => node.leaveBeforeStop(limitMs, signal),
   };
 }

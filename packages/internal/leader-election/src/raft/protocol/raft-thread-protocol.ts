@@ -107,7 +107,7 @@ export type ToThread =
   | ({ readonly type: 'transfer'; readonly request: number } & TransferRequest)
   /** `grant`: the newest that the main thread knows of. Ignored when there is a newer one, on which work may begin at any moment. */
   | { readonly type: 'stopped'; readonly term: number; readonly grant: number }
-  | { readonly type: 'leaveBeforeStop'; readonly request: number }
+  | { readonly type: 'leaveBeforeStop'; readonly request: number; readonly limitMs: number }
   /** Whether the last request to the API server failed. Peers learn it through Identify. */
   | { readonly type: 'cannotWork'; readonly cannotWork: boolean }
   /** The process has begun to stop. The node runs until `shutdown`, which may come seconds later. */

@@ -96,7 +96,7 @@ export class LeadershipTransfer {
   async #promoteSuccessor(): Promise<void> {
     const limitAtMs = monotonicClock.nowMs() + promotionLimitMs;
     let reason = 'no learner responds and has caught up';
-    while (this.#learnersOfOnlyVoter().length > 0) {
+    while (this.#needsPromotion()) {
       const leftMs = limitAtMs - monotonicClock.nowMs();
       if (leftMs <= 0) {
         this.#options.problem(`this node is stopping, and there is no member to transfer leadership to: ${reason}`);
@@ -118,12 +118,11 @@ export class LeadershipTransfer {
     }
   }
 
-  /** The learners that may still succeed this node. None if it does not lead, or if there is another voter. */
-  #learnersOfOnlyVoter(): readonly Member[] {
-    const { driver, reachability } = this.#options;
-    const { id: self, role, configuration } = driver().status();
-    if (role !== 'leader' || configuration.voters.some(({ id }) => id !== self)) return [];
-    return configuration.learners.filter(({ id }) => !reachability.isGone(id));
+  /** Whether this node leads as the only voter, and has a learner. */
+  #needsPromotion(): boolean {
+    const { id: self, role, configuration } = this.#options.driver().status();
+    const { voters, learners } = configuration;
+    return role === 'leader' && voters.every(({ id }) => id === self) && learners.length > 0;
   }
 
   /** The learner with the longest log, among those that have caught up and responded recently. */

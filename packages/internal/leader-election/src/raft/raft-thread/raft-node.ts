@@ -79,8 +79,6 @@ export interface RaftNodePorts {
  * enough, and then asks its address to identify itself. This limit lets both fit.
  */
 const identifyLimitMs = 2_000;
-/** How long a node that stops waits for the others to remove it. An operator's shutdown has 20 s after its reconciles. */
-const leaveLimitMs = 10_000;
 
 export class RaftNode implements AsyncDisposable {
   readonly #settings: RaftSettings;
@@ -338,16 +336,16 @@ export class RaftNode implements AsyncDisposable {
 
   /**
    * Leaves as a node that stops permanently, and keeps voting until then. Resolves with false if it is no member.
-   * @throws `RAFT_CHANGE_REFUSED` if it is the only voter, or the others do not remove it in time.
+   * @throws `RAFT_CHANGE_REFUSED` if it is the only voter, or the others do not remove it within `limitMs`.
    */
-  async leaveBeforeStop(signal: AbortSignal): Promise<boolean> {
+  async leaveBeforeStop(limitMs: number, signal: AbortSignal): Promise<boolean> {
     if (!this.memberState().member) return false;
     const givesUp = (): boolean => {
       const { id: own, configuration } = this.driver.status();
       const present = configuration.voters.filter(({ id }) => !this.#reachability?.isGone(id));
       return present.every(({ id }) => id === own) || present.length * 2 <= configuration.voters.length;
     };
-    await leaveCluster(this.driver, { limitMs: leaveLimitMs, signal, givesUp });
+    await leaveCluster(this.driver, { limitMs, signal, givesUp });
     return true;
   }
 

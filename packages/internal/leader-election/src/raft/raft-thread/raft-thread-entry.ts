@@ -178,7 +178,7 @@ async function respond(message: ThreadRequest): Promise<unknown> {
     case 'ask':
       return await node.ask(message.contact, shutdown.signal, message.cluster);
     case 'leaveBeforeStop':
-      return await node.leaveBeforeStop(shutdown.signal);
+      return await node.leaveBeforeStop(message.limitMs, shutdown.signal);
     case 'propose':
       return await node.propose(message.command, { signal: shutdown.signal });
     case 'read':
