@@ -94,6 +94,20 @@ describe('HttpKubeClient', () => {
       await expect(created).resolves.toMatchObject({ object: { metadata: { name: 'a' } } });
     });
 
+    it.each([
+      { reason: new RuntimeError('API_UNREACHABLE', 'no response'), message: /^GET \S+ failed, .*: HTTP 429: / },
+      { reason: new RuntimeError('SHUTTING_DOWN', 'stopped'), message: /^stopped$/ },
+    ])('names a 429 only if a timeout ends the wait for its Retry-After: $reason.code', async ({ reason, message }) => {
+      const clock = new ManualClock();
+      await using timed = await TestCluster.start({}, { clock });
+      timed.server.inject(configMaps, { status: 429, retryAfter: 8 });
+      const limit = new AbortController();
+      const read = timed.client.get(configMapKind, key, { signal: limit.signal });
+      await expect.poll(() => clock.nextDelayMs).toBe(8_000);
+      limit.abort(reason);
+      await expect(read).rejects.toMatchObject({ code: reason.code, message: expect.stringMatching(message) });
+    });
+
     it('never retries a create whose response was lost', async () => {
       cluster.server.inject({ ...configMaps, verb: 'create' }, { drop: 'after' });
       const create = cluster.client.create(configMapKind, configMap('a'), { signal });

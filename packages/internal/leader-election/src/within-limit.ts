@@ -1,5 +1,8 @@
 /** A timeout for requests to the API server that must not block what comes after them. */
-import { type Clock, isRuntimeError, isStatusError, RuntimeError } from '@k8sop/runtime';
+import { type Clock, isRuntimeError, isStatusError, RuntimeError, type Timer } from '@k8sop/runtime';
+
+/** A blocked event loop reads no response. So the limit passes in steps, and a block of any length uses up only one. */
+const steps = 10;
 
 /** @param work should end when its signal aborts, which it does after the limit. @throws RuntimeError `API_UNREACHABLE` then. */
 export async function withinLimit<T>(
@@ -7,9 +10,14 @@ export async function withinLimit<T>(
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const limit = new AbortController();
-  const timer = clock.setTimer(limitMs, () =>
-    limit.abort(new RuntimeError('API_UNREACHABLE', `the API server did not respond within ${limitMs} ms`)),
-  );
+  const wait = (remainingMs: number): Timer => {
+    const stepMs = Math.min(remainingMs, Math.ceil(limitMs / steps));
+    return clock.setTimer(stepMs, () => {
+      if (remainingMs > stepMs) timer = wait(remainingMs - stepMs);
+      else limit.abort(new RuntimeError('API_UNREACHABLE', `the API server did not respond within ${limitMs} ms`));
+    });
+  };
+  let timer = wait(limitMs);
   try {
     return await work(limit.signal);
   } finally {

@@ -60,9 +60,19 @@ export class RequestSender {
   /**
    * The successful response.
    * @throws StatusError for a response that is final, RuntimeError `API_UNREACHABLE`, `WRITE_OUTCOME_UNKNOWN` or `LEADERSHIP_LOST`,
-   * and the reason of `call.signal`.
+   * and the reason of `call.signal`. If that reason is a timeout, and an attempt has failed before it, the error names that failure.
    */
   async send(call: ApiCall): Promise<HttpResponse> {
+    let lastFailure: StatusError | ExchangeError | undefined;
+    try {
+      return await this.#sendWithRetries(call, (error) => (lastFailure = error));
+    } catch (error) {
+      const isTimeout = error === call.signal.reason && isRuntimeError(error, 'API_UNREACHABLE');
+      throw isTimeout && lastFailure !== undefined ? timeoutAfter(lastFailure, call) : error;
+    }
+  }
+
+  async #sendWithRetries(call: ApiCall, onRetry: (error: StatusError | ExchangeError) => void): Promise<HttpResponse> {
     const { auth, clock, random, metrics } = this.#options;
     let refreshed = false;
     let wasUnknown = false;
@@ -86,6 +96,7 @@ export class RequestSender {
       );
       wasUnknown ||= isOutcomeUnknown(failure);
       if (decision.type === 'throw') throw finalError(decision.as, error, { call, attempt });
+      onRetry(error);
       metrics.retries.inc({ method: call.method });
       const exact = failure.type === 'status' && failure.retryAfterMs !== undefined;
       await sleep(clock, exact ? decision.delayMs : jitter(random, decision.delayMs, 0.2), call);
@@ -187,6 +198,17 @@ export class RequestSender {
   }
 }
 
+/** Not the `StatusError` itself, because a later attempt may have been sent. */
+function timeoutAfter(cause: StatusError | ExchangeError, call: ApiCall): RuntimeError {
+  const problem = cause instanceof ExchangeError ? withCertificateHint(cause) : `HTTP ${cause.code}: ${cause.message}`;
+  const message = `${describeCall(call)} failed, and no retry succeeded in time: ${problem}`;
+  return new RuntimeError('API_UNREACHABLE', message, { cause });
+}
+
+function withCertificateHint({ message, cause }: Error): string {
+  return `${message}${serverCertificateHint(cause)}`;
+}
+
 function finalError(
   as: 'status' | 'unreachable' | 'outcome-unknown',
   cause: StatusError | ExchangeError,
@@ -197,7 +219,7 @@ function finalError(
     case 'status':
       return cause;
     case 'unreachable': {
-      const problem = `${cause.message}${serverCertificateHint(cause.cause)}`;
+      const problem = withCertificateHint(cause);
       return new RuntimeError('API_UNREACHABLE', `${request} failed ${attempt} times: ${problem}`, { cause });
     }
     case 'outcome-unknown':
