@@ -39,6 +39,15 @@ describe('the exit code 0', () => {
     );
   });
 
+  it("names the leader whose identity has its pod's lock", async () => {
+    await using t = await installed();
+    const [name] = (await t.cluster.list(Pod)).map(({ metadata }) => metadata.name);
+    const spec = { holderIdentity: `${name}_${'0'.repeat(32)}_${crypto.randomUUID()}` };
+    await applyAll([Lease.manifest('shop', { metadata: { namespace: 'shop' }, spec })], t.cluster);
+    await t.deploy(await release(lease));
+    expect(t.lines.join('\n')).toContain(`; ${name} leads`);
+  });
+
   it('comes with a warning if old pods terminate on an unreachable node', async () => {
     await using t = await installed();
     const [{ spec } = {}] = await t.cluster.list(Pod);

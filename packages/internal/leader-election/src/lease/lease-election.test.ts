@@ -10,8 +10,9 @@ import {
 import { noMetrics, silentLogger } from '@k8sop/runtime/internal';
 import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it, vi } from 'vitest';
-import { LeaseElection } from './lease-election.ts';
-import type { OpenElection } from '../election.ts';
+import { LeaseElection, OpenLeaseElection } from './lease-election.ts';
+import { leases } from './lease-record.ts';
+import type { ElectionPorts, OpenElection } from '../election.ts';
 
 interface Stored extends KubeObject {
   readonly spec: { readonly holderIdentity: string; readonly leaseTransitions: number };
@@ -25,6 +26,7 @@ class OneLease {
   /** The error of each request while the server is down. */
   outage: Error = new RuntimeError('API_UNREACHABLE', 'connection refused');
   #version = 0;
+  #creations = 0;
 
   readonly #watchers = new Set<(events: readonly unknown[]) => void>();
 
@@ -37,6 +39,7 @@ class OneLease {
     create: async (_kind: unknown, object: Stored) => {
       this.#failWhenDown();
       if (this.stored !== undefined) throw conflict();
+      this.#creations += 1;
       return this.#store(object);
     },
     jsonPatch: async (_kind: unknown, _key: unknown, [test, replace]: Patch) => {
@@ -59,7 +62,8 @@ class OneLease {
 
   #store(object: Stored): { object: Stored } {
     this.#version += 1;
-    this.stored = { ...object, metadata: { ...object.metadata, uid: 'u1', resourceVersion: String(this.#version) } };
+    const metadata = { ...object.metadata, uid: `u${this.#creations}`, resourceVersion: String(this.#version) };
+    this.stored = { ...object, metadata };
     for (const notify of this.#watchers) notify([{ type: 'MODIFIED', object: this.stored }]);
     return { object: this.stored };
   }
@@ -86,18 +90,43 @@ function partitioned(): KubeClient {
   return Object.assign(new OneLease(), { down: true }).client;
 }
 
+interface Candidate {
+  readonly election: OpenElection;
+  readonly cutOffWrite: () => void;
+  readonly stop: () => Promise<void>;
+}
+
 class Scene {
   readonly clock = new ManualClock();
   readonly api = new OneLease();
   readonly warnings: string[] = [];
 
-  async candidate(
-    client: KubeClient = this.api.client,
-    duration: Duration = '15s',
-  ): Promise<{ election: OpenElection; cutOffWrite: () => void; stop: () => Promise<void> }> {
+  async candidate(client: KubeClient = this.api.client, duration: Duration = '15s'): Promise<Candidate> {
+    return this.#run(await new LeaseElection('op').namespace('default').duration(duration).open(this.#ports(client)));
+  }
+
+  /** A process that has got the lock of the pod `a`. */
+  restarted(client: KubeClient = this.api.client): Candidate {
+    const holder = { identity: 'a_lock_new', predecessorPrefix: 'a_lock_' };
+    const target = { name: 'op', namespace: 'default', leaseSeconds: 15, ...holder };
+    const election = new OpenLeaseElection(this.#ports(client), target);
+    void election.run();
+    return this.#run(election);
+  }
+
+  /** A Lease in term 7, which its holder no longer renews. */
+  async abandonedBy(holderIdentity: string): Promise<void> {
+    const spec = { holderIdentity, leaseDurationSeconds: 15, leaseTransitions: 7 };
+    const lease = { apiVersion: leases.apiVersion, kind: leases.kind, metadata: { name: 'op' }, spec };
+    await this.api.client.create(leases, lease, new AbortController());
+  }
+
+  #ports(client: KubeClient): ElectionPorts {
     const logger = { ...silentLogger, warn: (line: string) => void this.warnings.push(line) };
-    const ports = { clock: this.clock, client, logger, metrics: noMetrics };
-    const election = await new LeaseElection('op').namespace('default').duration(duration).open(ports);
+    return { clock: this.clock, client, logger, metrics: noMetrics };
+  }
+
+  #run(election: OpenElection): Candidate {
     const stop = new AbortController();
     let leadership: Leadership | undefined;
     const running = election.gate.run(
@@ -250,7 +279,7 @@ describe('an election by a Lease object', () => {
     scene.api.stored = undefined;
     await scene.clock.advanceAsync(2_000);
     expect(scene.api.stored).toBeDefined(); // its holder recreated it
-    expect([a.election.gate.current?.term, b.election.gate.current]).toEqual([1, undefined]);
+    expect([a.election.gate.current?.term, b.election.gate.current]).toEqual([2, undefined]);
     const cut = new OneLease();
     cut.down = true;
     Object.assign(flaky, cut.client);
@@ -258,7 +287,7 @@ describe('an election by a Lease object', () => {
     await scene.clock.advanceAsync(14_900);
     expect([a.election.gate.current, b.election.gate.current]).toEqual([undefined, undefined]);
     await scene.clock.advanceAsync(4_000);
-    expect(b.election.gate.current?.term).toBe(1);
+    expect(b.election.gate.current?.term).toBe(3);
     await a.stop();
     await b.stop();
   });
@@ -415,6 +444,45 @@ describe('an election by a Lease object', () => {
     await Promise.all([a.stop(), scene.clock.advanceAsync(60_000)]);
   });
 
+  it('keeps its term when a user lowers leaseTransitions', async () => {
+    const scene = new Scene();
+    await scene.abandonedBy('other');
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(20_000);
+    scene.api.edit({ spec: { leaseTransitions: 1 } });
+    await scene.clock.advanceAsync(2_000);
+    expect([a.election.gate.current?.term, scene.api.stored?.spec.leaseTransitions]).toEqual([8, 8]);
+    await a.stop();
+  });
+
+  it('continues its terms after a new replica has recreated the deleted Lease with term 1', async () => {
+    const scene = new Scene();
+    await scene.abandonedBy('other');
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(20_500);
+    scene.api.stored = undefined;
+    const b = await scene.candidate();
+    await scene.clock.advanceAsync(4_000);
+    expect(b.election.gate.current?.term).toBe(1);
+    await b.stop();
+    await scene.clock.advanceAsync(0);
+    expect(a.election.gate.current?.term).toBe(9);
+    await a.stop();
+  });
+
+  it('names the status code of a rejected request in its readiness', async () => {
+    const scene = new Scene();
+    scene.api.outage = new StatusError('please try again later', { code: 429, reason: 'TooManyRequests' });
+    scene.api.down = true;
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(0);
+    expect(a.election.readyChecks?.[0]?.check()).toEqual({
+      ok: false,
+      detail: 'cannot read or write the Lease: HTTP 429: please try again later',
+    });
+    await a.stop();
+  });
+
   it('retries a release that failed', async () => {
     const scene = new Scene();
     const a = await scene.candidate();
@@ -481,5 +549,75 @@ describe('an election by a Lease object', () => {
 
   it.each(['2s', '3500ms', '61m'] as const)('rejects a duration of %s', (duration) => {
     expect(() => new LeaseElection('op').duration(duration)).toThrow("must be whole seconds from '3s' to '1h'");
+  });
+});
+
+describe('a restarted container', () => {
+  it('releases the Lease of its predecessor as 0.17.0 releases its own, and leads 300 ms later', async () => {
+    const scene = new Scene();
+    await scene.abandonedBy('a_lock_old');
+    const a = scene.restarted();
+    await scene.clock.advanceAsync(299);
+    expect(scene.api.stored?.spec).toMatchObject({ holderIdentity: '', leaseDurationSeconds: 1, leaseTransitions: 7 });
+    await scene.clock.advanceAsync(1);
+    expect(a.election.gate.current?.term).toBe(8);
+    const leadership = a.election.gate.current;
+    scene.api.edit({ metadata: { annotations: { a: 'b' } } }); // it reads its own identity, which has the same prefix
+    await scene.clock.advanceAsync(60_000);
+    expect([leadership?.signal.aborted, scene.warnings]).toEqual([false, []]);
+    await a.stop();
+  });
+
+  it('lets a standby win', async () => {
+    const scene = new Scene();
+    await scene.abandonedBy('a_lock_old');
+    const b = await scene.candidate();
+    await scene.clock.advanceAsync(500);
+    const a = scene.restarted();
+    await scene.clock.advanceAsync(0);
+    expect(b.election.gate.current?.term).toBe(8);
+    await scene.clock.advanceAsync(60_000);
+    expect([a.election.gate.current, b.election.gate.current?.term]).toEqual([undefined, 8]);
+    await Promise.all([a.stop(), b.stop()]);
+  });
+
+  it.each(['a_otherlock_old', 'a_old', 'b_lock_old'])('waits until the Lease of %s has expired', async (holder) => {
+    const scene = new Scene();
+    await scene.abandonedBy(holder);
+    const a = scene.restarted();
+    await scene.clock.advanceAsync(14_999);
+    expect(scene.api.stored?.spec.holderIdentity).toBe(holder);
+    await scene.clock.advanceAsync(2_000);
+    expect(a.election.gate.current?.term).toBe(8);
+    await a.stop();
+  });
+
+  it('releases the Lease once the API server is back', async () => {
+    const scene = new Scene();
+    await scene.abandonedBy('a_lock_old');
+    scene.api.down = true;
+    const a = scene.restarted();
+    await scene.clock.advanceAsync(1_250);
+    scene.api.down = false;
+    await scene.clock.advanceAsync(250);
+    expect(scene.api.stored?.spec.holderIdentity).toBe('');
+    await a.stop();
+  });
+
+  it.each([
+    { write: "its predecessor's last renewal", spec: { renewTime: 'late' }, holder: '' },
+    { write: 'a standby that acquires the Lease', spec: { holderIdentity: 'b_1' }, holder: 'b_1' },
+  ])('leaves the holder "$holder" if $write overtakes its release', async ({ spec, holder }) => {
+    const scene = new Scene();
+    await scene.abandonedBy('a_lock_old');
+    const unpatched = { ...scene.api.client };
+    vi.spyOn(scene.api.client, 'jsonPatch').mockImplementationOnce((...request) => {
+      scene.api.edit({ spec });
+      return unpatched.jsonPatch(...request);
+    });
+    const a = scene.restarted();
+    await scene.clock.advanceAsync(0);
+    expect(scene.api.stored?.spec.holderIdentity).toBe(holder);
+    await a.stop();
   });
 });

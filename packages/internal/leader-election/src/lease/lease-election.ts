@@ -1,15 +1,15 @@
 /**
  * Leader election through a `Lease` object: for one or two replicas, which have no majority of their own.
  *
- * The gate and the fencing are the same as with Raft. Failover after a crash takes 15 to 17 s by default, and no replica leads while
- * the API server is unreachable.
+ * The gate and the fencing are the same as with Raft. After a crash, the restarted container releases the Lease. After the loss of a node,
+ * failover takes 15 to 17 s by default. No replica leads while the API server is unreachable.
  */
-import { randomUUID } from 'node:crypto';
 import {
   type CheckResult,
   type Clock,
   type Duration,
   type HealthCheck,
+  isStatusError,
   type LeadershipGate,
   type Logger,
   RuntimeError,
@@ -20,12 +20,16 @@ import { isDnsSubdomain } from '@k8sop/builders/internal/syntax';
 import type { Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
 import { readPodEnvironment } from '../env.ts';
 import { type GrantedLease, LeaseGate } from '../lease-gate.ts';
-import { defaultLeaseSeconds, type HeldLease, LeaseRecord, type LeaseTarget } from './lease-record.ts';
+import { newHolderIdentity } from './holder-identity.ts';
+import { type AttemptResult, type HeldLease, LeaseRecord, type LeaseTarget } from './lease-record.ts';
+import { defaultLeaseSeconds, type LeaseTiming, leaseTiming } from './lease-timing.ts';
 import { RenewalThread } from './renewal-thread.ts';
 import { isServerUnavailable } from '../within-limit.ts';
 
 /** Between two attempts while the API server is unreachable. Watches reconnect at the same interval. */
 const retryEveryMs = 500;
+/** After the release of a dead predecessor's Lease. A standby watches the Lease and has full caches, so it should win. */
+const standbyHeadStartMs = 300;
 const releaseAttempts = 3;
 const maxLeaseSeconds = 3_600;
 
@@ -39,6 +43,8 @@ interface Choices {
  * Leader election through a `Lease` object. Immutable: each call returns a new election.
  *
  * @remarks
+ * On Linux, a container that restarts after a crash releases the Lease of its dead process, so no replica waits for the Lease to expire.
+ *
  * Once a handler has blocked the event loop for several seconds, as `execFileSync` can, a thread renews the Lease during each later block, for
  * at most 60 s. The first such block can let the Lease expire, so that the running reconciles begin again.
  */
@@ -71,8 +77,8 @@ export class LeaseElection implements Election {
 
   /**
    * How long standbys wait after the last renewal before they acquire the Lease. Whole seconds from '3s' to '1h'. A shorter duration gives
-   * faster failover and costs more requests. Each request may take a third of the duration, and the leader stops after two thirds without a
-   * renewal.
+   * faster failover after the loss of a node, and costs more requests. Each request may take a third of the duration, and the leader stops
+   * after two thirds without a renewal.
    * @default '15s'
    *
    * @example
@@ -103,12 +109,8 @@ export class LeaseElection implements Election {
   async open(ports: ElectionPorts): Promise<OpenElection> {
     const environment = readPodEnvironment();
     const { name, namespace = environment.namespace, leaseSeconds = defaultLeaseSeconds } = this.#choices;
-    const election = new OpenLeaseElection(ports, {
-      name,
-      namespace,
-      leaseSeconds,
-      identity: `${environment.hostname}_${randomUUID()}`,
-    });
+    const holder = await newHolderIdentity(environment.hostname, `${namespace}/${name}`);
+    const election = new OpenLeaseElection(ports, { name, namespace, leaseSeconds, ...holder });
     void election.run();
     return election;
   }
@@ -127,8 +129,7 @@ export class OpenLeaseElection implements OpenElection {
   readonly #record: LeaseRecord;
   /** Absent with an injected clock, which a thread cannot follow. */
   readonly #thread: RenewalThread | undefined;
-  readonly #leaseMs: number;
-  readonly #renewEveryMs: number;
+  readonly #timing: LeaseTiming;
   readonly #stop = new AbortController();
   #held: HeldLease | undefined;
   #problem = 'the Lease has not been read yet';
@@ -148,8 +149,7 @@ export class OpenLeaseElection implements OpenElection {
   constructor({ clock, client, auth, logger }: ElectionPorts, target: LeaseTarget, maxBlockMs = 60_000) {
     this.#clock = clock;
     this.#logger = logger;
-    this.#leaseMs = target.leaseSeconds * 1_000;
-    this.#renewEveryMs = (this.#leaseMs * 2) / 15;
+    this.#timing = leaseTiming(target.leaseSeconds);
     this.#record = new LeaseRecord({ ...target, client, clock });
     if (auth !== undefined && clock === systemClock)
       this.#thread = new RenewalThread({ ...target, auth, logger, maxBlockMs });
@@ -178,12 +178,17 @@ export class OpenLeaseElection implements OpenElection {
   async run(): Promise<void> {
     while (!this.#stop.signal.aborted) {
       const startedMs = this.#clock.nowMs();
-      this.#thread?.beginRound(this.#renewEveryMs);
-      await this.#enqueue(() => this.#attempt());
+      this.#thread?.beginRound();
+      const result = await this.#enqueue(() => this.#attempt());
+      if (result?.type === 'predecessor-released') {
+        await this.#sleep(standbyHeadStartMs);
+        continue;
+      }
       if (this.#held === undefined) void this.#watchRelease();
       const wake = new AbortController();
       this.#wake = () => wake.abort();
-      const intervalMs = this.#isServerUnavailable ? Math.min(retryEveryMs, this.#renewEveryMs) : this.#renewEveryMs;
+      const { attemptEveryMs } = this.#timing;
+      const intervalMs = this.#isServerUnavailable ? Math.min(retryEveryMs, attemptEveryMs) : attemptEveryMs;
       await this.#sleep(startedMs + intervalMs - this.#clock.nowMs(), wake.signal);
     }
   }
@@ -219,7 +224,7 @@ export class OpenLeaseElection implements OpenElection {
     await this.#sleep(this.#held.validUntilMs - this.#clock.nowMs(), stopped.signal);
     if (this.#stop.signal.aborted) return; // closing releases it
     const released = await this.#release(stopped.signal.aborted);
-    await this.#sleep(2 * this.#renewEveryMs + (released ? 0 : this.#leaseMs / 3));
+    await this.#sleep(2 * this.#timing.attemptEveryMs + (released ? 0 : this.#timing.marginMs));
   }
 
   /** @param stopped whether no write of this leadership can still reach the API server. */
@@ -241,7 +246,7 @@ export class OpenLeaseElection implements OpenElection {
         return released;
       } catch (error) {
         if (attempt === releaseAttempts || this.#clock.nowMs() >= held.validUntilMs) {
-          this.#logger.warn('lease: not released; standbys wait until it expires', { error: (error as Error).message });
+          this.#logger.warn('lease: not released; standbys wait until it expires', { error: describeFailure(error) });
           return false;
         }
         await sleep(this.#clock, retryEveryMs, new AbortController()); // also during shutdown
@@ -265,19 +270,20 @@ export class OpenLeaseElection implements OpenElection {
     if (released) this.#wake();
   }
 
-  /** Acquires or renews. A failure changes nothing: a held Lease stays valid until it expires. */
-  async #attempt(): Promise<HeldLease | undefined> {
+  /** Undefined after a failure, which changes nothing: a held Lease stays valid until it expires. */
+  async #attempt(): Promise<AttemptResult | undefined> {
     if (this.#stop.signal.aborted) return undefined;
     try {
-      const held = await this.#record.attempt();
+      const result = await this.#record.attempt();
       this.#problem = '';
       this.#isServerUnavailable = false;
-      if (held === undefined) this.#lost();
-      else this.#won(held);
-      return held;
+      if (result.type === 'held') this.#won(result.held);
+      else if (result.type === 'standby') this.#lost();
+      else this.#logger.info('lease: released for a dead process of this pod', { holder: result.predecessor });
+      return result;
     } catch (error) {
       if (this.#stop.signal.aborted) return undefined;
-      const { message } = error as Error;
+      const message = describeFailure(error);
       const problem = `cannot read or write the Lease: ${message}`;
       if (problem !== this.#problem) this.#logger.warn('lease: request failed; retrying', { error: message });
       this.#problem = problem;
@@ -318,8 +324,8 @@ export class OpenLeaseElection implements OpenElection {
 
   /** A successful renewal proves that no other replica has acquired the Lease. */
   async #confirm({ clusterId, term }: GrantedLease): Promise<void> {
-    const held = await this.#enqueue(() => this.#attempt());
-    if (held?.uid !== clusterId || held.term !== term)
+    const result = await this.#enqueue(() => this.#attempt());
+    if (result?.type !== 'held' || result.held.uid !== clusterId || result.held.term !== term)
       throw new RuntimeError('LEADERSHIP_LOST', 'the Lease was not renewed');
   }
 
@@ -328,4 +334,9 @@ export class OpenLeaseElection implements OpenElection {
     const signal = AbortSignal.any([this.#stop.signal, ...wake]);
     await sleep(this.#clock, Math.max(0, delayMs), { signal }).catch(() => {});
   }
+}
+
+/** The message of a response does not name its status code. */
+function describeFailure(error: unknown): string {
+  return isStatusError(error) ? `HTTP ${error.code}: ${error.message}` : (error as Error).message;
 }

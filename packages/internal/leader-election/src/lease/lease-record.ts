@@ -4,14 +4,18 @@
  * The holder acts for two thirds of the duration after it sent a renewal. Other candidates wait the whole duration after they saw it.
  * So two never act together, and wall clocks are never compared. If a user deletes or empties the Lease, the holder may still
  * be acting, so others wait just as long. The exception is a candidate that starts after a deletion and never saw the Lease.
+ *
+ * Only a holder's proven death shortens the wait: its successor in the same pod releases the Lease for it.
  */
 import { type Clock, isStatusError, type KubeClient, type KubeObject, type ResourceKind } from '@k8sop/runtime';
 import { isOvertaken } from '@k8sop/runtime/internal';
 import { withinLimit } from '../within-limit.ts';
+import type { HolderIdentity } from './holder-identity.ts';
+import { type LeaseTiming, leaseTiming } from './lease-timing.ts';
 
-export const defaultLeaseSeconds = 15;
 /** A release empties the holder and sets this duration, as client-go does. No holder uses it. */
 const releasedSeconds = 1;
+const releasedSpec: LeaseSpec = { holderIdentity: '', leaseDurationSeconds: releasedSeconds };
 const watchSeconds = 300;
 
 interface LeaseSpec {
@@ -40,23 +44,29 @@ export interface HeldLease {
   readonly validUntilMs: number;
 }
 
-export interface LeaseRecordOptions {
-  readonly client: Pick<KubeClient, 'get' | 'create' | 'jsonPatch' | 'watch'>;
-  /** Monotonic time decides everything. Wall time is only written to the object. */
-  readonly clock: Clock;
+/** `standby`: another candidate holds the Lease. `predecessor-released`: this candidate has released it for a dead holder. */
+export type AttemptResult =
+  | { readonly type: 'held'; readonly held: HeldLease }
+  | { readonly type: 'standby' }
+  | { readonly type: 'predecessor-released'; readonly predecessor: string };
+
+export interface LeaseTarget extends HolderIdentity {
   readonly namespace: string;
   readonly name: string;
-  /** Unique to this process: after a restart it is another candidate. */
-  readonly identity: string;
   /** How long others wait after they last saw this holder renew. */
   readonly leaseSeconds: number;
 }
 
-export type LeaseTarget = Pick<LeaseRecordOptions, 'name' | 'namespace' | 'identity' | 'leaseSeconds'>;
+export interface LeaseRecordOptions extends LeaseTarget {
+  readonly client: Pick<KubeClient, 'get' | 'create' | 'jsonPatch' | 'watch'>;
+  /** Monotonic time decides everything. Wall time is only written to the object. */
+  readonly clock: Clock;
+}
 
 /** One call at a time. Methods throw as the client does. */
 export class LeaseRecord {
   readonly #options: LeaseRecordOptions;
+  readonly #timing: LeaseTiming;
   /** The result of this candidate's last write, while it is the holder as far as it knows. */
   #written: LeaseObject | undefined;
   /** The Lease as last read while another candidate may hold it, and when its spec last changed. */
@@ -71,12 +81,13 @@ export class LeaseRecord {
     | undefined;
   /** Until when this candidate may act after its last write. */
   #validUntilMs = 0;
-  /** The term that the Lease had last. It outlasts an emptied spec, so that fencing tokens keep rising. */
-  #term: { readonly uid: string | undefined; readonly value: number } | undefined;
+  /** The highest term that this candidate has seen. It outlasts an edit or a deletion of the Lease, so that fencing tokens never fall. */
+  #term = 0;
   #lastWallMs = 0;
 
   constructor(options: LeaseRecordOptions) {
     this.#options = options;
+    this.#timing = leaseTiming(options.leaseSeconds);
   }
 
   /** The other holder at the last read. */
@@ -84,21 +95,20 @@ export class LeaseRecord {
     return this.#seen?.holder;
   }
 
-  /** Renews our Lease, or acquires one that is released or expired. Undefined: another candidate holds it. */
-  async attempt(): Promise<HeldLease | undefined> {
+  /** Renews our Lease, acquires one that is released or expired, or releases that of a dead predecessor. */
+  async attempt(): Promise<AttemptResult> {
     const renewed = this.#written && (await this.#hold(this.#written, {}));
     // A write whose response was lost looks like another candidate's change, until the Lease is read again.
-    const held = renewed ?? (await this.#readAndHold()) ?? (await this.#readAndHold());
+    const result = renewed ?? (await this.#readAndWrite()) ?? (await this.#readAndWrite());
     // The renewal thread can write between each read and its patch. That is no loss of the Lease.
-    if (held === undefined && this.#written !== undefined) throw new Error('other writes overtook each renewal');
-    return held;
+    if (result === undefined && this.#written !== undefined) throw new Error('other writes overtook each renewal');
+    return result ?? { type: 'standby' };
   }
 
   /** Gives the Lease up, so that others need not wait. False: it is not ours, and stays unchanged. */
   async release(): Promise<boolean> {
-    const released = { holderIdentity: '', leaseDurationSeconds: releasedSeconds };
     let lease = this.#written;
-    while (lease === undefined || (await this.#patch(lease, released)) === undefined) {
+    while (lease === undefined || (await this.#patch(lease, releasedSpec)) === undefined) {
       const found = await this.#read();
       if (found === undefined || !this.#isOurs(found)) return false;
       if (found.metadata.resourceVersion === lease?.metadata.resourceVersion) return false; // rejected for another reason
@@ -124,21 +134,33 @@ export class LeaseRecord {
     return false;
   }
 
-  async #readAndHold(): Promise<HeldLease | undefined> {
+  /** Undefined: nothing was written. */
+  async #readAndWrite(): Promise<AttemptResult | undefined> {
     const found = await this.#read();
     const term = this.#noteTerm(found);
     if (found !== undefined && this.#isOurs(found)) return await this.#hold(found, { leaseTransitions: term });
     this.#written = undefined;
+    if (found !== undefined && this.#isHolderDead(found)) return await this.#releasePredecessor(found);
     const mayBeHeld = found === undefined ? this.#seen !== undefined : !isFree(found);
     if (mayBeHeld && !this.#hasExpired(found)) return undefined;
     return await this.#hold(found, { acquireTime: this.#microTime(), leaseTransitions: term + 1 });
   }
 
   #noteTerm(lease: LeaseObject | undefined): number {
-    const uid = lease?.metadata.uid;
-    const known = this.#term !== undefined && this.#term.uid === uid ? this.#term.value : 0;
-    this.#term = { uid, value: lease?.spec?.leaseTransitions ?? known };
-    return this.#term.value;
+    this.#term = Math.max(this.#term, lease?.spec?.leaseTransitions ?? 0);
+    return this.#term;
+  }
+
+  /** For a Lease that is not ours. */
+  #isHolderDead({ spec }: LeaseObject): boolean {
+    const { predecessorPrefix } = this.#options;
+    return predecessorPrefix !== undefined && spec?.holderIdentity?.startsWith(predecessorPrefix) === true;
+  }
+
+  /** Acquiring it instead would let a container in a crash loop keep the Lease from a healthy standby. */
+  async #releasePredecessor(found: LeaseObject): Promise<AttemptResult | undefined> {
+    const released = await this.#patch(found, releasedSpec);
+    return released && { type: 'predecessor-released', predecessor: found.spec?.holderIdentity ?? '' };
   }
 
   /** Also if a user emptied the holder or the whole spec, and no candidate has acquired the Lease since. */
@@ -168,7 +190,7 @@ export class LeaseRecord {
   }
 
   /** One write that makes this candidate the holder. Undefined: the Lease is no longer `found`. */
-  async #hold(found: LeaseObject | undefined, change: LeaseSpec): Promise<HeldLease | undefined> {
+  async #hold(found: LeaseObject | undefined, change: LeaseSpec): Promise<AttemptResult | undefined> {
     const { clock, identity, leaseSeconds } = this.#options;
     const spec = { holderIdentity: identity, leaseDurationSeconds: leaseSeconds, ...change };
     const sentMs = clock.nowMs();
@@ -176,8 +198,9 @@ export class LeaseRecord {
     if (lease === undefined) return undefined;
     this.#written = lease;
     this.#seen = undefined;
-    this.#validUntilMs = sentMs + (leaseSeconds * 2_000) / 3;
-    return { uid: lease.metadata.uid ?? '', term: this.#noteTerm(lease), validUntilMs: this.#validUntilMs };
+    this.#validUntilMs = sentMs + this.#timing.validMs;
+    const held = { uid: lease.metadata.uid ?? '', term: this.#noteTerm(lease), validUntilMs: this.#validUntilMs };
+    return { type: 'held', held };
   }
 
   #read(): Promise<LeaseObject | undefined> {
@@ -225,10 +248,8 @@ export class LeaseRecord {
     }
   }
 
-  /** A request gets half the time for which the holder acts, so one that hangs leaves time for the next. */
   #limited<T>(request: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const { clock, leaseSeconds } = this.#options;
-    return withinLimit({ clock, limitMs: Math.round((leaseSeconds * 1_000) / 3) }, request);
+    return withinLimit({ clock: this.#options.clock, limitMs: this.#timing.requestLimitMs }, request);
   }
 
   /** In the API's format, with six decimals. Never the same twice, so that every renewal changes the spec. */

@@ -5,10 +5,12 @@
 import type { Worker } from 'node:worker_threads';
 import type { ClusterAuth, Logger } from '@k8sop/runtime';
 import type { LeaseTarget } from './lease-record.ts';
+import { type LeaseTiming, leaseTiming } from './lease-timing.ts';
 import {
   processTimeMs,
   raiseTime,
   readTime,
+  type RenewalFailure,
   renewalProgram,
   type RenewalSettings,
   type RenewalState,
@@ -25,23 +27,26 @@ export interface RenewalThreadOptions extends LeaseTarget {
 
 export class RenewalThread implements AsyncDisposable {
   readonly #options: RenewalThreadOptions;
+  readonly #timing: LeaseTiming;
   readonly #mainThreadSeen = sharedTime();
   readonly #stop = new AbortController();
   #loopAtRound = performance.eventLoopUtilization();
   #hasBlocked = false;
   #held: SharedTerm | undefined;
   #worker: Worker | undefined;
+  #sentTrusted: readonly string[] | undefined;
 
   constructor(options: RenewalThreadOptions) {
     this.#options = options;
+    this.#timing = leaseTiming(options.leaseSeconds);
   }
 
   /** Call before each periodic attempt. A slow API server leaves the event loop idle, so it starts no thread. */
-  beginRound(renewEveryMs: number): void {
+  beginRound(): void {
     const busyMs = performance.eventLoopUtilization(this.#loopAtRound).active;
     this.#loopAtRound = performance.eventLoopUtilization();
     raiseTime(this.#mainThreadSeen, processTimeMs());
-    if (!this.#hasBlocked && busyMs > 2 * renewEveryMs) {
+    if (!this.#hasBlocked && busyMs > 2 * this.#timing.attemptEveryMs) {
       this.#hasBlocked = true;
       this.#start();
     }
@@ -81,6 +86,7 @@ export class RenewalThread implements AsyncDisposable {
       path,
       identity,
       leaseSeconds,
+      timing: this.#timing,
       maxBlockMs,
       mainThreadSeen: this.#mainThreadSeen,
     };
@@ -93,6 +99,9 @@ export class RenewalThread implements AsyncDisposable {
     } catch (error) {
       return report(error); // as under Node's permission model
     }
+    this.#worker.on('message', ({ error }: RenewalFailure) =>
+      logger.warn('lease: a request of the renewal thread failed', { error }),
+    );
     this.#worker.on('error', report).unref();
     this.#send({ held: this.#held });
     logger.info('lease: the event loop was blocked; a thread now renews the Lease during such blocks');
@@ -101,10 +110,20 @@ export class RenewalThread implements AsyncDisposable {
   /** Tokens and certificates rotate. After a failure, which the attempt reports, the thread keeps the earlier ones. */
   async #sendCredentials(): Promise<void> {
     try {
-      this.#send({ credentials: await this.#options.auth.credentials(this.#stop) });
+      const credentials = await this.#options.auth.credentials(this.#stop);
+      const { ca, proxyUrl } = credentials.tls;
+      if (ca === undefined || proxyUrl !== undefined) this.#sendTrusted(); // otherwise, loading them would only cost memory
+      this.#send({ credentials });
     } catch {
       // The next round tries again.
     }
+  }
+
+  /** Node returns the same array until the program sets other certificates. */
+  #sendTrusted(): void {
+    const trusted = process.getBuiltinModule('node:tls').getCACertificates('default');
+    if (trusted !== this.#sentTrusted) this.#send({ trusted });
+    this.#sentTrusted = trusted;
   }
 
   #send(change: RenewalState): void {

@@ -1,6 +1,9 @@
 /**
- * One HTTP request to the API server, through the proxy of its credentials. The renewal thread uses it, and can load no library.
- * The rules in the header of `renewal-program.ts` apply here too.
+ * One HTTP request to the API server, through the proxy of its credentials. The renewal thread uses it, so the rules in the header of
+ * `renewal-program.ts` apply here too.
+ *
+ * The tunnels repeat what undici does for the main thread, because this thread cannot load undici. In a user's bundle, the only file that
+ * has undici also starts the operator. Node's own copy exports no proxy agent, and the proxy support of `node:http` lacks SOCKS.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';

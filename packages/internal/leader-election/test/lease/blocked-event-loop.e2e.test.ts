@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { beyondLeaseMs, BlockingScene, patiently, replicaFile, temporaryFolder } from './blocking-scene.ts';
 
 const slow = { timeout: 120_000 };
@@ -10,7 +10,7 @@ const leaseWrites = { verb: 'patch', resource: 'leases.coordination.k8s.io' };
 
 describe('a leader that blocks its event loop for longer than the Lease lasts', slow, () => {
   it('keeps the Lease, writes afterwards, and resumes its own renewals', async () => {
-    const scene = await BlockingScene.withThread();
+    const scene = await BlockingScene.withThread({ trust: '--use-openssl-ca' });
     scene.send(beyondLeaseMs, 'write');
     await scene.printed('written');
     await scene.renewed();
@@ -18,7 +18,17 @@ describe('a leader that blocks its event loop for longer than the Lease lasts', 
     expect(scene.standbyTerms).toEqual([]);
   });
 
-  it('keeps the Lease in a minified bundle', async () => {
+  it('logs no warning about its own request that was in flight', async () => {
+    const scene = await BlockingScene.withThread();
+    const slowResponse = scene.api.inject(leaseWrites, { delayMs: 500, times: 1 });
+    await vi.waitUntil(() => slowResponse.hits === 1, { ...patiently, interval: 10 });
+    scene.send(3_000, 'write');
+    await scene.printed('written');
+    await scene.renewed();
+    expect(scene.warnings).toEqual([]);
+  });
+
+  it('keeps the Lease in a minified bundle, and with a CA that only the main thread was told to trust', async () => {
     const file = join(await temporaryFolder(), 'main.mjs');
     await build({
       entryPoints: [replicaFile],
@@ -33,7 +43,7 @@ describe('a leader that blocks its event loop for longer than the Lease lasts', 
       minify: true,
       keepNames: true,
     });
-    const scene = await BlockingScene.withThread({ file });
+    const scene = await BlockingScene.withThread({ file, trust: 'setDefaultCACertificates' });
     scene.send(beyondLeaseMs, 'write');
     await expect.poll(() => scene.events, patiently).toEqual(['written']);
   });
@@ -87,6 +97,19 @@ describe('the renewal thread', slow, () => {
     scene.leader.kill('SIGCONT');
     await expect.poll(() => scene.events, patiently).toEqual(['aborted', 'LEADERSHIP_LOST']);
     expect(scene.api.trace.requests({ verb: 'create' })).toEqual([]);
+  });
+
+  it('logs the first of its failed requests', async () => {
+    const scene = await BlockingScene.withThread();
+    scene.send(4_500, 'write');
+    const throttling = scene.api.inject(leaseWrites, { status: 429 });
+    await scene.printed('LEADERSHIP_LOST');
+    const ofThread = (): string[] => scene.warnings.filter((line) => line.includes('thread'));
+    await vi.waitUntil(() => ofThread().length > 0, patiently);
+    expect(throttling.hits).toBeGreaterThan(1);
+    expect(ofThread()).toEqual([
+      'lease: a request of the renewal thread failed: the API server responded with HTTP 429',
+    ]);
   });
 
   it('does not hold the Lease back in a leadership transfer', async () => {

@@ -30,14 +30,18 @@ export async function temporaryFolder(): Promise<string> {
 interface SceneOptions {
   readonly file?: string;
   readonly maxBlockMs?: number;
+  /** How the leader trusts the API server's CA. @default 'kubeconfig' */
+  readonly trust?: 'kubeconfig' | 'setDefaultCACertificates' | '--use-openssl-ca';
 }
 
 export class BlockingScene {
   readonly api: ApiServer;
   readonly proxy: TcpProxy;
-  readonly leader: ChildProcessByStdio<Writable, Readable, null>;
+  readonly leader: ChildProcessByStdio<Writable, Readable, Readable>;
   /** What the leader has printed. */
   readonly events: string[] = [];
+  /** What the leader has written to stderr. */
+  readonly warnings: string[] = [];
   /** The terms in which the standby has led. */
   readonly standbyTerms: number[] = [];
   readonly #client: HttpKubeClient;
@@ -48,18 +52,24 @@ export class BlockingScene {
     this.proxy = proxy;
     this.leader = leader;
     createInterface({ input: leader.stdout }).on('line', (line) => this.events.push(line));
+    createInterface({ input: leader.stderr }).on('line', (line) => this.warnings.push(line));
   }
 
   /** Resolves once the leader leads. All ends with the test. */
   static async start(options: SceneOptions = {}): Promise<BlockingScene> {
-    const { file = replicaFile, maxBlockMs = 60_000 } = options;
+    const { file = replicaFile, maxBlockMs = 60_000, trust = 'kubeconfig' } = options;
     const [api, proxy, folder] = await Promise.all([startApiServer(), TcpProxy.tunnel(), temporaryFolder()]);
     onTestFinished(async () => void (await Promise.all([api, proxy].map((one) => one[Symbol.asyncDispose]()))));
-    const [direct, proxied] = [join(folder, 'direct'), join(folder, 'proxied')];
+    const [direct, proxied, caFile] = [join(folder, 'direct'), join(folder, 'proxied'), join(folder, 'ca.crt')];
     await writeFile(direct, api.kubeconfig());
-    await writeFile(proxied, api.kubeconfig().replace(/^( *)server: .*$/m, `$&\n$1proxy-url: ${proxy.url}`));
+    await writeFile(caFile, api.ca);
+    const own =
+      trust === 'kubeconfig' ? api.kubeconfig() : api.kubeconfig().replace(/^ *certificate-authority.*\n/m, '');
+    await writeFile(proxied, own.replace(/^( *)server: .*$/m, `$&\n$1proxy-url: ${proxy.url}`));
     const args = ['--conditions=@k8sop/source', file, proxied, String(leaseSeconds), String(maxBlockMs)];
-    const leader = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    if (trust === 'setDefaultCACertificates') args.push(api.ca);
+    const openssl = trust === '--use-openssl-ca' && { NODE_OPTIONS: trust, SSL_CERT_FILE: caFile };
+    const leader = spawn(process.execPath, args, { env: { ...process.env, ...openssl } });
     const exited = once(leader, 'exit');
     onTestFinished(async () => {
       leader.kill('SIGKILL');
