@@ -3,10 +3,13 @@
  *
  *     npm run bench -- takeover [--objects 2000] [--rounds 5] [--json]
  *
- * Three replicas of the built package reconcile the objects on a real control plane without controllers, first with Raft and then with
+ * Three replicas of the built package reconcile the objects on a real control plane without controllers, with Raft or with
  * a Lease, each with its defaults. A round kills the leader with SIGKILL and changes the image of a random object. Its time ends when
  * a watch shows that image in the object's Deployment. The successor has to reconcile all other objects too, so a longer time can also
  * mean that the edit waits behind them.
+ *
+ * In `leaseRestart`, the killed replica starts again as soon as it has exited, as a container does after its first crash. A kubelet needs
+ * longer to notice the exit. In `leaseLostNode` and `raft`, the replica stays down until the round has ended.
  */
 import { randomInt } from 'node:crypto';
 import { mkdtempDisposable } from 'node:fs/promises';
@@ -24,7 +27,16 @@ import { ApiClient } from '../packages/tools/apiserver/test/harness/api-client.t
 import { buildPackage, here, startOptions } from './as-installed.ts';
 import { deployments, Load, webappPath } from './reconcile-load.ts';
 
-type Election = 'raft' | 'lease';
+interface Variant {
+  readonly election: 'raft' | 'lease';
+  readonly restarts: boolean;
+}
+
+const variants: Readonly<Record<string, Variant>> = {
+  raft: { election: 'raft', restarts: false },
+  leaseRestart: { election: 'lease', restarts: true },
+  leaseLostNode: { election: 'lease', restarts: false },
+};
 
 /** Between two rounds. Its spread is the Lease's renewal period, so that a kill has no fixed distance from a renewal. */
 const restMs = [3_000, 5_000] as const;
@@ -44,7 +56,8 @@ await using plane = await ControlPlane.start(signal, { controllers: false });
 await using api = new ApiClient(plane.access, signal);
 await using directory = await mkdtempDisposable(join(tmpdir(), 'k8sop-bench-'));
 await createWebApps();
-const results = { raft: quantilesOf(await measure('raft')), lease: quantilesOf(await measure('lease')) };
+const results: Record<string, object> = {};
+for (const [name, variant] of Object.entries(variants)) results[name] = quantilesOf(await measure(name, variant));
 console.log(JSON.stringify({ bench: 'takeover', unit: 'ms', objects, rounds: Number(options.rounds), ...results }));
 
 async function createWebApps(): Promise<void> {
@@ -56,7 +69,7 @@ async function createWebApps(): Promise<void> {
 }
 
 /** The time of each round, in milliseconds. */
-async function measure(election: Election): Promise<number[]> {
+async function measure(name: string, { election, restarts }: Variant): Promise<number[]> {
   await using running = new AsyncDisposableStack();
   const replicas = (await replicasWith(election)).map((replica) => running.use(replica));
   const timesMs: number[] = [];
@@ -65,14 +78,14 @@ async function measure(election: Election): Promise<number[]> {
     const leader = await Promise.any(replicas.map(hasReconciledAll));
     for (const replica of replicas) await replica.ready(signal);
     await delay(randomInt(...restMs), undefined, { signal });
-    const ms = await killAndEdit(leader, `nginx:${election}-${round}`);
-    if (!options.json) console.log(`${election.padEnd(5)} ${ms.toFixed(0).padStart(6)} ms`);
+    const ms = await killAndEdit(leader, `nginx:${name}-${round}`, restarts);
+    if (!options.json) console.log(`${name.padEnd(13)} ${ms.toFixed(0).padStart(6)} ms`);
     timesMs.push(ms);
   }
   return timesMs;
 }
 
-async function replicasWith(election: Election): Promise<Replica[]> {
+async function replicasWith(election: Variant['election']): Promise<Replica[]> {
   const ports = await freePorts(3);
   const program = join(import.meta.dirname, 'takeover-operator.mjs');
   const command = [...(await startOptions(here)), program, here, election, String(objects)];
@@ -96,12 +109,12 @@ async function hasReconciledAll(replica: Replica): Promise<Replica> {
   return replica;
 }
 
-async function killAndEdit(leader: Replica, image: string): Promise<number> {
+async function killAndEdit(leader: Replica, image: string, restarts: boolean): Promise<number> {
   const { body } = await api.send('GET', `${deployments}?limit=1`);
   const changedAtMs = appearanceOf(image, String(body.metadata.resourceVersion));
   const killedAtMs = performance.now();
   await Promise.all([
-    leader.stop('SIGKILL'),
+    leader.stop('SIGKILL').then(() => restarts && leader.start()),
     api.patch(`${webappPath}/app-${randomInt(objects)}`, { spec: { image } }),
   ]);
   return (await changedAtMs) - killedAtMs;

@@ -26,6 +26,8 @@ export interface Figures {
   firstLeaderMs?: number;
   /** The longest time between one leader's last write and the next leader's first. */
   failoverMs?: number;
+  /** The median time from a leader's SIGKILL to the next write. */
+  crashToWriteMs?: number;
   /** From the loss of a node until Kubernetes marks it as unreachable. */
   noticedMs?: number;
   /** From the fault until the last failed webhook request was sent. */

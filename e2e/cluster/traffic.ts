@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Install } from './install.ts';
 import type { until } from './shell.ts';
 
-interface Write {
+export interface Write {
   readonly object: string;
   readonly pod: string;
   /** One process in one term. */
@@ -76,11 +76,18 @@ export class Traffic implements AsyncDisposable {
 
   /** Waits until a spec that is written after this call has been reconciled. Returns the pod that did so. */
   async reconciled(): Promise<string> {
+    return (await this.nextReconcile()).pod;
+  }
+
+  /** As `reconciled`, but returns the whole write. */
+  nextReconcile(): Promise<Write> {
     const after = this.#size;
-    const write = await this.#until('a new spec is reconciled', () =>
-      this.#writes.findLast(({ size }) => size > after),
-    );
-    return write.pod;
+    return this.#until('a new spec is reconciled', () => this.#writes.findLast(({ size }) => size > after));
+  }
+
+  /** The operator's writes that were seen after this time of `performance.now()`, oldest first. */
+  writesSince(timeMs: number): readonly Write[] {
+    return this.#writes.filter(({ atMs }) => atMs > timeMs);
   }
 
   /** Requests may fail during `disruption`, and afterwards until ten rounds in a row have succeeded. */
