@@ -42,6 +42,9 @@ it('gives each Database a login of its own, survives a restart of the server, an
   await server.query('create table orders ()', shop);
 
   await server.restart();
+  // PostgreSQL copies no template to which someone is connected. This session ends with the server.
+  void server.query('select pg_sleep(600)', { ...shop, PGDATABASE: 'template1' }).catch(() => {});
+  await expect.poll(() => server.query("select count(*) from pg_stat_activity where datname = 'template1'")).toBe('1');
   await cluster.create(databases, Database.manifest('blog', { spec: { name: 'blog' } }));
   const blog = await loginOf(cluster, 'blog');
   expect(await server.query('select current_database()', shop)).toBe(name);
