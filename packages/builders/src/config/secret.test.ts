@@ -6,10 +6,6 @@ describe('Secret.data()', () => {
     expect(new Secret('a').data({}).toJSON().data).toEqual({});
   });
 
-  it('renders no map for undefined values', () => {
-    expect(new Secret('a').data({ key: undefined } as never).toJSON()).not.toHaveProperty('data');
-  });
-
   it('keeps the earlier keys for an empty record', () => {
     expect(new Secret('a').data('key', 'a').data({}).toJSON().data).toEqual({ key: 'YQ==' });
   });

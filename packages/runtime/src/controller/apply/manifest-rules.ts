@@ -36,6 +36,7 @@ import { canReference } from '../ownership/child-ownership.ts';
 import { cronJobNameProblem } from './cron-job-name.ts';
 import { enforceEgress } from './enforce-egress.ts';
 import { withGrantLists, withoutAggregatedRules } from './grant-lists.ts';
+import { assertKeysHaveValues } from './missing-value.ts';
 import type { SecretKeys } from './secret-keys.ts';
 import type { SharedNames } from './shared-names.ts';
 import { withoutStringData } from './string-data.ts';
@@ -76,6 +77,8 @@ export const checksOfGiven: readonly GivenCheck[] = [
   (manifest, { spec }) => declaresGroups(spec) && assertManifest(manifest),
   // Code: a spread builder has no fields.
   (manifest, { isBuilt }) => isBuilt || assertNoSpreadIn(manifest),
+  // Harm: the stored value may have no other copy.
+  (manifest, { isBuilt }) => isBuilt || assertKeysHaveValues(manifest),
   // Harm: empty `resourceNames` grant every object.
   (manifest) => assertNoEmptyNames(manifest, manifest),
 ];
