@@ -21,8 +21,13 @@ function start(build: (step: string) => KubeObject, isMutated = true): Promise<O
     .owns({ kind: Pod, deletable: true })
     .reconcile(async (ctx) => {
       const [step = '', off] = ctx.resource.spec.pages;
-      const { metadata } = await ctx.apply(build(step), { onImmutable: off === undefined ? 'replace' : 'fail' });
-      returned.push(metadata.uid);
+      try {
+        const { metadata } = await ctx.apply(build(step), { onImmutable: off === undefined ? 'replace' : 'fail' });
+        returned.push(metadata.uid);
+      } catch (error) {
+        returned.push(String(error));
+        throw error;
+      }
     })
     .mutate(Job, onCreate, ({ object }) => mirror(object.spec.template.spec?.containers))
     .mutate(Pod, onCreate, ({ object }) => mirror(object.spec.containers));
@@ -30,7 +35,7 @@ function start(build: (step: string) => KubeObject, isMutated = true): Promise<O
   return testOperator(operator, options);
 }
 
-/** The UID of each result of `ctx.apply`. */
+/** The UID of each result of `ctx.apply`, or its error. */
 const returned: (string | undefined)[] = [];
 
 async function restart(t: OperatorTest): Promise<void> {
@@ -68,6 +73,23 @@ describe.each<[string, AnyKind, typeof jobOf]>([
     await t.until(kind, 'migrate', (child) => child.metadata.labels?.['tier'] === 'db');
     await restart(t);
     expect(returned).toEqual([metadata.uid]);
+  });
+
+  it('gets a new label and a new deadline, and does not run again', async () => {
+    const withStep = (step: string): KubeObject => {
+      const { metadata, spec, ...manifest } = build('1') as KubeObject & { spec: object };
+      const mutable = {
+        metadata: { ...metadata, labels: { step } },
+        spec: { ...spec, activeDeadlineSeconds: 900 / +step },
+      };
+      return { ...manifest, ...mutable };
+    };
+    await using t = await start(withStep);
+    await t.apply(site('1'));
+    const { uid } = (await t.until(kind, 'migrate')).metadata;
+    await t.apply(site('2'));
+    const changed = await t.until(kind, 'migrate', ({ metadata }) => metadata.labels?.['step'] === '2');
+    expect(changed).toMatchObject({ metadata: { uid }, spec: { activeDeadlineSeconds: 450 } });
   });
 
   it('is replaced if its manifest has changed', async () => {
@@ -119,4 +141,33 @@ it('replaces a mutated Pod to revert a hand edit of its image', async () => {
   await t.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'migrate' }, spec });
   const reverted = await t.until(Pod, 'migrate', (pod) => pod.spec?.containers[0]?.image === 'mirror/shop:2');
   expect(reverted.metadata.uid).not.toBe(uid);
+});
+
+it.each([
+  ['replaces a finished Pod', 'Succeeded', false],
+  ['updates a running Pod', 'Running', true],
+])('%s for a new image', async (_, phase, keepsUid) => {
+  await using t = await start((tag) => new Pod('migrate').container(new Container('a', `a:${tag}`)).toJSON(), false);
+  await t.apply(site('1'));
+  const { uid } = (await t.until(Pod, 'migrate')).metadata;
+  await t.setStatus(Pod, 'migrate', { phase });
+  await t.apply(site('2'));
+  const { metadata } = await t.until(Pod, 'migrate', (pod) => pod.spec?.containers[0]?.image === 'a:2');
+  expect(metadata.uid === uid).toBe(keepsUid);
+});
+
+it('fails instead of running a Job again if the API server rejects a mutable field', async () => {
+  const build = (seconds: string): KubeObject =>
+    new Job('migrate')
+      .container(container('1'))
+      .merge({ spec: { activeDeadlineSeconds: +seconds } })
+      .toJSON();
+  await using t = await start(build, false);
+  await t.apply(site('60'));
+  const { uid } = (await t.until(Job, 'migrate')).metadata;
+  t.api.inject({ verb: 'patch', resource: 'jobs.batch' }, { status: 422 });
+  await t.apply(site('90'));
+  await t.idle();
+  expect(returned.at(-1)).toContain('no immutable field of its manifest has changed');
+  expect((await t.until(Job, 'migrate')).metadata).toMatchObject({ uid });
 });
