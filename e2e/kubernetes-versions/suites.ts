@@ -26,6 +26,7 @@ const shortSet: Readonly<Record<string, Range>> = {
   'e2e/test/server-dependent-writes.test.ts': {},
   'e2e/test/canonical-forms.test.ts': {},
   'e2e/test/unknown-fields.test.ts': {},
+  'e2e/test/orphan-mark.test.ts': {},
   'e2e/test/admission.test.ts': withWebhooks,
   'e2e/test/deploy-steps.test.ts': withCertificates,
   'e2e/test/webhooks.test.ts': withCertificates,

@@ -38,7 +38,7 @@ export interface SetStatus {
 export type Call =
   | Apply
   | SetStatus
-  | (Target & { readonly member: 'delete'; readonly byUid: boolean })
+  | (Target & { readonly member: 'delete'; readonly byUid: boolean; readonly owned?: true })
   | { readonly member: 'prune'; readonly kind: KindName };
 
 /** An object that a user creates, unless its name is taken. */
@@ -55,7 +55,7 @@ export interface Round {
 
 export interface History {
   readonly seed: number;
-  /** Without `.owns()`, a correct handler neither deletes nor prunes. */
+  /** Without `.owns()`, a correct handler does not prune. */
   readonly ownsKinds: boolean;
   readonly reconciles: readonly Round[];
 }
@@ -82,8 +82,13 @@ export function generateHistory(seed: number): History {
     fields: dice.some(0.4, Object.fromEntries(statusFields.map((name) => [name, dice.chance(0.2) ? null : value()]))),
     spreads: dice.chance(0.4),
   });
-  const remove = (): Call => ({ member: 'delete', ...target(), byUid: dice.chance(0.2) });
-  const call = (): Call => dice.pick(apply, apply, apply, setStatus, setStatus, ownsKinds ? remove : apply)();
+  const remove = (): Call => ({
+    member: 'delete',
+    ...target(),
+    byUid: dice.chance(0.2),
+    ...(dice.chance(0.4) && { owned: true }),
+  });
+  const call = (): Call => dice.pick(apply, apply, apply, setStatus, setStatus, remove)();
   const prunes = (): Call[] =>
     kindNames.filter(() => ownsKinds && dice.chance(0.4)).map((kind) => ({ member: 'prune', kind }));
   const round = (): Round => ({

@@ -13,7 +13,7 @@ export const rejections = {
   "`apply` of another owner's child": /^OWNER_TAKEN/,
   '`apply` of a Secret without a key that this reconcile has applied': /^OPTION_INVALID.* is applied again without/,
   '`apply` of a Secret without `data`': /^OPTION_INVALID.* has no data in its manifest/,
-  '`delete` of an object that is no child, with `uid`': /^OPTION_INVALID.* is not a child/,
+  '`delete` of an object that is not a child': /^OPTION_INVALID.* is not a child/,
 } as const;
 
 /** `invalid`: the API server rejects the plain request too. */
@@ -29,7 +29,7 @@ export class PlainReconcile {
   readonly #attempted = new Set<string>();
   /** By name, the keys that this reconcile has stored in a Secret. */
   readonly #secretKeys = new Map<string, readonly string[]>();
-  #addedStatus: object = {};
+  readonly #status: object = {};
 
   constructor(client: HttpKubeClient, team: UntypedObject) {
     this.#client = client;
@@ -42,7 +42,7 @@ export class PlainReconcile {
       case 'apply':
         return this.#apply(call);
       case 'delete':
-        return this.#delete(call, call.byUid);
+        return this.#delete(call, call.owned);
       case 'prune':
         return this.#prune(call.kind);
       case 'setStatus':
@@ -86,26 +86,24 @@ export class PlainReconcile {
     await this.#client.mergePatch(childKinds.NetworkPolicy, this.#keyOf(target), patch, options);
   }
 
-  /** A difference: an object that is no child stays. */
-  async #delete(target: Target, byUid: boolean): Promise<readonly Outcome[]> {
+  /** A difference: an object that is not a child stays. */
+  async #delete(target: Target, owned: true | undefined): Promise<readonly Outcome[]> {
     const live = await this.#get(target);
     if (live === undefined) return ['done'];
-    if (!this.#isChild(live)) return [byUid ? '`delete` of an object that is no child, with `uid`' : 'done'];
+    if (!this.#isChild(live)) return [owned ? 'done' : '`delete` of an object that is not a child'];
     await this.#client.delete(childKinds[target.kind], this.#keyOf(target), { signal: request.signal });
     if (target.kind === 'Secret') this.#secretKeys.delete(target.name);
     return ['done'];
   }
 
   async #prune(kind: KindName): Promise<readonly Outcome[]> {
-    for (const name of names) if (!this.#attempted.has(idOf({ kind, name }))) await this.#delete({ kind, name }, false);
+    for (const name of names) if (!this.#attempted.has(idOf({ kind, name }))) await this.#delete({ kind, name }, true);
     return ['done'];
   }
 
-  /** A difference: a field that this reconcile has added stays until a call passes `undefined`. */
+  /** A difference: the calls of one reconcile add up. */
   async #setStatus(call: SetStatus): Promise<readonly Outcome[]> {
-    const before = this.#team['status'] ?? {};
-    const status = { ...this.#addedStatus, ...statusFor(call, before) };
-    this.#addedStatus = Object.fromEntries(Object.entries(status).filter(([name]) => !(name in before)));
+    const status = Object.assign(this.#status, statusFor(call, this.#team['status'] ?? {}));
     const { name = '', namespace = '' } = this.#team.metadata;
     const operations = [{ op: 'add', path: '/status', value: JSON.parse(JSON.stringify(status)) } as const];
     await this.#client.jsonPatch(kinds.Team, { name, namespace }, operations, {

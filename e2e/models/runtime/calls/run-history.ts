@@ -3,13 +3,18 @@
  *
  * - `outcome`: a call fails only if the plain request fails too, or with the error of a row of the manual's table that applies to it.
  * - `state`: after each reconcile, both namespaces hold the same objects and the same status.
+ *
+ * Two further invariants need no reference:
+ *
+ * - `resolved-effect`: right after a call has resolved, the API server shows its effect.
+ * - `same-result`: the last reconcile is repeated twice, and both repetitions end in the same state.
  */
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { BuilderError, ConfigMap } from '@k8sop/builders';
 import { Namespace } from '@k8sop/builders/kinds';
 import { type HandlerContext, Operator } from '@k8sop/operator';
-import { isStatusError, type KubeObject, type Logger, type UntypedObject } from '@k8sop/runtime';
+import { type AnyKind, isStatusError, type KubeObject, type Logger, type UntypedObject } from '@k8sop/runtime';
 import { seededRandom, silentLogger } from '@k8sop/runtime/internal';
 import { ManualClock } from '@k8sop/runtime/internal/testing';
 import type { Violation } from '../../run-seeds.ts';
@@ -34,6 +39,7 @@ export async function runHistory(
 
 class Run {
   readonly #history: History;
+  readonly #rounds: readonly Round[];
   readonly #cluster: ModelCluster;
   readonly #logger: Logger;
   readonly #patience: number;
@@ -41,16 +47,19 @@ class Run {
   readonly #plainNamespace = `${this.#namespace}-plain`;
   /** By the index of the round, the outcomes of its calls. */
   readonly #outcomes = new Map<number, readonly string[]>();
+  #missingEffect: Violation | undefined;
 
   constructor(history: History, cluster: ModelCluster, logger: Logger, patience: number) {
     this.#history = history;
+    const repeated = history.reconciles.slice(-1).map((last) => ({ ...last, strangers: [], restarts: false }));
+    this.#rounds = [...history.reconciles, ...repeated, ...repeated];
     this.#cluster = cluster;
     this.#logger = logger;
     this.#patience = patience;
   }
 
   async run(): Promise<Violation | undefined> {
-    const { seed, reconciles } = this.#history;
+    const { seed } = this.#history;
     for (const name of [this.#namespace, this.#plainNamespace])
       await this.#cluster.user.create(Namespace, Namespace.manifest(name, {}), person);
     await using operator = new RestartingOperator({
@@ -61,17 +70,21 @@ class Run {
       logger: this.#logger,
     });
     const settle = (): Promise<void> => operator.settle(() => this.#cluster.delivery(this.#patience));
-    for (const [index, round] of reconciles.entries()) {
+    const states = [];
+    for (const [index, round] of this.#rounds.entries()) {
       if (round.restarts) operator.crash();
       for (const stranger of round.strangers)
         for (const namespace of [this.#namespace, this.#plainNamespace]) await this.#create(stranger, namespace);
       await settle();
       await this.#applyTeam(this.#namespace, 'shop', index);
       await settle();
-      const violation = (await this.#compareOutcomes(round, index)) ?? (await this.#compareStates(index));
+      const violation =
+        this.#missingEffect ?? (await this.#compareOutcomes(round, index)) ?? (await this.#compareStates(index));
       if (violation !== undefined) return violation;
+      if (index >= this.#history.reconciles.length) states.push(await this.#stateOf(this.#namespace));
     }
-    return undefined;
+    if (isDeepStrictEqual(states[0], states[1])) return undefined;
+    return { invariant: 'same-result', detail: states.map((state) => JSON.stringify(state)).join(', and then ') };
   }
 
   #operator(): object {
@@ -88,9 +101,37 @@ class Run {
     const index = Number((ctx.resource as UntypedObject)['spec'].value);
     if (ctx.name !== 'shop' || this.#outcomes.has(index)) return;
     const outcomes = [];
-    for (const call of this.#history.reconciles[index]?.calls ?? [])
-      outcomes.push(await make(ctx, call).then(() => 'done', outcomeOf));
+    for (const call of this.#rounds[index]?.calls ?? []) {
+      const outcome = await make(ctx, call).then(() => 'done', outcomeOf);
+      outcomes.push(outcome);
+      if (outcome === 'done' && !(await this.#showsEffect(ctx, call)))
+        this.#missingEffect ??= {
+          invariant: 'resolved-effect',
+          detail: `${JSON.stringify(call)} in reconcile ${index}`,
+        };
+    }
     this.#outcomes.set(index, outcomes);
+  }
+
+  async #showsEffect({ resource }: HandlerContext, call: Call): Promise<boolean> {
+    const read = (kind: AnyKind, name: string): Promise<UntypedObject | undefined> =>
+      this.#cluster.user.get(kind, { namespace: this.#namespace, name }, person);
+    switch (call.member) {
+      case 'apply':
+        return (await read(childKinds[call.kind], call.name))?.metadata.labels?.['team'] === call.value;
+      case 'delete': {
+        const left = await read(childKinds[call.kind], call.name);
+        const isChild = left?.metadata.ownerReferences?.[0]?.uid === resource.metadata.uid;
+        return left === undefined || (call.owned === true && !isChild);
+      }
+      case 'setStatus': {
+        const stored = (await read(kinds.Team, 'shop'))?.['status'] ?? {};
+        const given = Object.entries(statusFor(call, (resource as UntypedObject)['status'] ?? {}));
+        return given.every(([name, value]) => isDeepStrictEqual(stored[name], value));
+      }
+      case 'prune':
+        return true; // it is the last call of its kind, so the comparison of the states covers it
+    }
   }
 
   async #compareOutcomes({ calls }: Round, index: number): Promise<Violation | undefined> {
@@ -157,7 +198,7 @@ async function make(ctx: HandlerContext, call: Call): Promise<unknown> {
       return ctx.prune(childKinds[call.kind]);
     case 'delete': {
       const uid = call.byUid ? (await ctx.get(childKinds[call.kind], call.name))?.metadata.uid : undefined;
-      return ctx.delete(childKinds[call.kind], call.name, uid === undefined ? {} : { uid });
+      return ctx.delete(childKinds[call.kind], call.name, { ...(uid && { uid }), ...(call.owned && { owned: true }) });
     }
   }
 }

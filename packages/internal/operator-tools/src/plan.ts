@@ -5,7 +5,7 @@
 export { describeFields, fieldChanges } from '@k8sop/runtime/internal';
 export { openDefaultLogger, readEnvironment } from '@k8sop/operator-core';
 export {
-  appliesUndeclaredChild,
+  writesUndeclaredChild,
   declarationOf,
   finalizersAnnotation,
   missingChildrenWarnings,

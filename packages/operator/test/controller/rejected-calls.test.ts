@@ -127,7 +127,8 @@ describe('ctx.prune', () => {
 });
 
 it.each<[string, Step, unknown]>([
-  ['leaves it', (ctx) => ctx.delete(Service, 'theirs'), passed],
+  ['throws', (ctx) => ctx.delete(Service, 'theirs'), failing('is not a child')],
+  ['leaves it with owned: true', (ctx) => ctx.delete(Service, 'theirs', { owned: true }), passed],
   [
     'throws if the operator has applied it',
     inOrder(applying(new Service('theirs').port(80), { owned: false }), (ctx) => ctx.delete(Service, 'theirs')),
@@ -138,7 +139,7 @@ it.each<[string, Step, unknown]>([
     async (ctx) => ctx.delete(Service, 'theirs', { uid: String((await ctx.get(Service, 'theirs'))?.metadata.uid) }),
     failing('is not a child'),
   ],
-])('ctx.delete of an object of an owned kind that is no child %s', async (_, remove, outcome) => {
+])('ctx.delete of an object of an owned kind that is not a child %s', async (_, remove, outcome) => {
   const theirs = new Service('theirs').namespace('default').port(80).toJSON();
   await using t = await run((ctx) => ctx.client.create(Service, theirs, { signal: ctx.signal }), remove);
   expect(t.outcomes).toEqual([passed, outcome]);
@@ -256,7 +257,7 @@ describe('ctx.apply of a Secret whose values it has applied before', () => {
 
   it.each([
     [{ metadata: { labels: { team: 'a' } } }, failing('would erase cookie'), kept],
-    [{ stringData: { cookie: undefined } }, failing('would erase cookie'), kept],
+    [{ stringData: { cookie: undefined } }, failing('has no value'), kept],
     [{ stringData: null }, failing('would erase cookie'), kept],
     [{ data: {} }, passed, undefined],
     [{ stringData: { other: 'a' } }, passed, { other: btoa('a') }],

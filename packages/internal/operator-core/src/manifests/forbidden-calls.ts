@@ -30,21 +30,37 @@ export function requiresDeclarations(operator: object): boolean {
 
 /**
  * The declaration that `call` lacks, such as `.owns(Service)`. Undefined if a controller that could make the call is allowed to.
+ *
+ * If `calls` apply or delete undeclared children of that kind, all calls for that kind get the one declaration that allows them all.
  */
-export function missingDeclarationFor(operator: object, call: ContextCall): string | undefined {
+export function missingDeclarationFor(
+  operator: object,
+  call: ContextCall,
+  calls: readonly ContextCall[] = [call],
+): string | undefined {
   const specs = specsOf(operator);
   const missing = callersOf(specs, call).map((caller) => missingFor(caller, specs, call));
-  return missing.includes(undefined) ? undefined : missing[0];
+  if (missing.includes(undefined)) return undefined;
+  const ofChildren = calls.filter(
+    (other) => isSameKind(other, call) && other.owner === call.owner && writesUndeclaredChild(operator, other),
+  );
+  if (ofChildren.length === 0 || call.options?.['owned'] === 'false') return missing[0];
+  const deletes = call.method === 'prune' || ofChildren.some(({ method }) => method === 'delete');
+  return deletes ? `.owns({ kind: ${call.kind}, deletable: true })` : `.owns(${call.kind})`;
 }
 
-/** Whether `call` applies a child that no controller has declared. It runs with an administrator's permissions, but not with the generated role. */
-export function appliesUndeclaredChild(operator: object, call: ContextCall): boolean {
-  if (call.method !== 'apply' || call.options?.['owned'] === 'false') return false;
+/**
+ * Whether `call` applies or deletes a child that no controller has declared. It runs with an administrator's permissions, but not with the
+ * generated role.
+ */
+export function writesUndeclaredChild(operator: object, { method, options, ...call }: ContextCall): boolean {
+  const isOfChild = method === 'apply' || (method === 'delete' && options !== undefined);
+  if (!isOfChild || options?.['owned'] === 'false') return false;
   const callers = callersOf(specsOf(operator), call);
   return callers.length > 0 && callers.every((caller) => mayApplyUndeclared(caller, call));
 }
 
-function callersOf(specs: readonly DeployedSpec[], { owner }: ContextCall): readonly DeployedSpec[] {
+function callersOf(specs: readonly DeployedSpec[], { owner }: Pick<ContextCall, 'owner'>): readonly DeployedSpec[] {
   return specs.filter((spec) => reconciles(spec) && [undefined, spec.kind.kind].includes(owner));
 }
 

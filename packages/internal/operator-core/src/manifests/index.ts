@@ -1,7 +1,7 @@
 /** Entry `@k8sop/operator-core/manifests`: what the tools know of the manifests. */
 export type { DeployOptions } from './deploy-options.ts';
 export {
-  appliesUndeclaredChild,
+  writesUndeclaredChild,
   type ContextCall,
   missingDeclarationFor,
   requiresDeclarations,

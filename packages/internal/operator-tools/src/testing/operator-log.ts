@@ -18,6 +18,7 @@ interface ReconcileLine {
   readonly triggers: readonly string[];
   readonly notFound?: readonly string[];
   readonly changes?: readonly string[];
+  readonly left?: readonly string[];
 }
 
 export class OperatorLog {
@@ -122,12 +123,13 @@ function describeReconcile({
   triggers,
   changes = ['no change'],
   notFound,
+  left = [],
 }: ReconcileLine): string {
   const result = failedIn === undefined ? outcome : `${outcome} in ${failedIn}`;
   // "failed, because it was created" would read as the cause of the failure.
   const because = outcome === 'reconciled' ? ', because' : '; it ran because';
   const reads = notFound === undefined ? [] : [`not found: ${notFound.join(', ')}`];
-  return `${key} ${result}${because} ${triggers.join(' and ')}: ${[...changes, ...reads].join('; ')}`;
+  return `${key} ${result}${because} ${triggers.join(' and ')}: ${[...changes, ...left.map((object) => `left ${object}`), ...reads].join('; ')}`;
 }
 
 /** The error's message, preceded by the stack frame in the author's own files that it comes from. */

@@ -11,15 +11,18 @@ import type { Sources } from '../sources/sources.ts';
 import { type CreationTrigger, creationTrigger } from './creation-trigger.ts';
 import { describeTrigger, type TriggeredObject } from './describe-trigger.ts';
 import type { EmptyRead } from '../reconcile-state/empty-reads.ts';
+import type { LeftObject } from '../reconcile-state/left-object.ts';
 import type { LoopDetector } from './loop-detector.ts';
 import {
   describeAction,
   fitPhrase,
   hasChangedObjects,
+  leftPhrases,
   logFieldsOf,
   notFoundFieldsOf,
   type ReconcileReport,
   type ReportedChange,
+  type ReportedLeft,
   type ReportedRead,
   titleOf,
 } from './reconcile-report.ts';
@@ -97,6 +100,7 @@ export class ReconcileReporter {
     const { spec, loops } = this.#ports;
     const { item, active, key } = beginning;
     const notFound = active.emptyReads.unmetBy(written).map((read) => reportedRead(read, key));
+    const left = stillLeft(active.left, written).map((object) => reportedLeft(object, key));
     const loop = loops.loopOf(key);
     const result = reportedOutcome(outcome);
     return {
@@ -110,6 +114,7 @@ export class ReconcileReporter {
       durationMs: Math.round(durationMs),
       changes: written.map((object) => withoutValues(object, key)),
       ...(notFound.length > 0 && { notFound }),
+      ...(left.length > 0 && { left }),
       ...(loop && { loop }),
     };
   }
@@ -165,6 +170,18 @@ function reportedRead({ kind: { apiVersion, kind }, namespace, name }: EmptyRead
   }
   const isElsewhere = Boolean(namespace) && !key.startsWith(`${namespace}/`);
   return { ...read, summary: `any matching ${kind}${isElsewhere ? ` in ${read.namespace}` : ''}` };
+}
+
+/** Each object once, and none that a later call has deleted. */
+function stillLeft(left: readonly LeftObject[], written: readonly WrittenObject[]): readonly LeftObject[] {
+  const idOf = (object: LeftObject | WrittenObject): string => `${object.kind} ${formatKey(object)}`;
+  const byId = new Map(left.map((object) => [idOf(object), object]));
+  for (const object of written) if (object.action === 'deletes') byId.delete(idOf(object));
+  return [...byId.values()];
+}
+
+function reportedLeft({ reason, ...object }: LeftObject, key: string): ReportedLeft {
+  return { ...object, summary: `${fitPhrase(titleOf(object, key))}, ${leftPhrases[reason]}` };
 }
 
 function reportedOutcome(outcome: ReconcileOutcome): ReconcileReport['outcome'] {

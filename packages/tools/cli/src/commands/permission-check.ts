@@ -2,7 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import {
-  appliesUndeclaredChild,
+  writesUndeclaredChild,
   type ContextCall,
   missingChildrenWarnings,
   missingDeclarationFor,
@@ -26,14 +26,14 @@ export function forbiddenCallWarnings(file: string, operator: object): readonly 
   const calls = requiresDeclarations(operator) ? found?.ofContext : undefined;
   if (calls === undefined) return missingChildrenWarnings(operator);
   const lines = calls.flatMap((call) => {
-    const declaration = missingDeclarationFor(operator, call);
+    const declaration = missingDeclarationFor(operator, call, calls);
     return declaration === undefined ? [] : [lineOf(call, declaration)];
   });
   if (lines.length === 0) return [];
   const problem = "the operator's declarations do not allow these calls, so they fail if they run";
   const exemption = 'If a call never runs in this installation, write ctx.apply<KubeObject>(…), or its kind as AnyKind';
   const message = [problem, ...lines, exemption].join('\n  ');
-  if (calls.some((call) => appliesUndeclaredChild(operator, call))) throw new RuntimeError('OPTION_INVALID', message);
+  if (calls.some((call) => writesUndeclaredChild(operator, call))) throw new RuntimeError('OPTION_INVALID', message);
   return [message];
 }
 

@@ -1,6 +1,6 @@
 /** The output of `k8sop dev`: each reconcile and admission between the operator's own log lines, with repeated failures and loops collapsed. */
 import type { ObjectMeta } from '@k8sop/builders';
-import { describeLoop } from '@k8sop/runtime/internal';
+import { describeLoop, firstSummaries } from '@k8sop/runtime/internal';
 import { clockOf, entryOf, failureOf, readableLine } from '../readable-line.ts';
 import { printable } from '../terminal.ts';
 import { changeLines } from './change-lines.ts';
@@ -112,7 +112,7 @@ export class ReconcileLog {
     const failures = before?.count === 1 ? '1 failure' : `${before?.count} failures`;
     const recovery = before?.report.outcome === 'failed' ? ` after ${failures}` : '';
     const verb = report.outcome === 'gone' ? 'released' : report.outcome;
-    return `${verb} in ${report.durationMs} ms${recovery}, ${because(report)}${this.#changes(report)}${notFound(report)}`;
+    return `${verb} in ${report.durationMs} ms${recovery}, ${because(report)}${this.#changes(report)}${withoutEffect(report)}`;
   }
 
   #threw(report: DevReconcile, err: NonNullable<DevReconcile['err']>): string | undefined {
@@ -121,7 +121,7 @@ export class ReconcileLog {
     this.#streaks.set(idOf(report), { report, count });
     const changes = this.#changes(report);
     // "failed, because it was deleted" would read as the cause of the failure.
-    const details = `it ran ${because(report)}${changes}${notFound(report)}`;
+    const details = `it ran ${because(report)}${changes}${withoutEffect(report)}`;
     if (report.outcome === 'waiting')
       return count === 1 || changes !== '' ? `waits: ${printable(err.message)}; ${details}` : undefined;
     const failed = report.failedIn === undefined ? 'failed' : `${report.failedIn} failed`;
@@ -156,11 +156,10 @@ function printableLines(text: string | undefined): string | undefined {
   return text?.split('\n').map(printable).join('\n');
 }
 
-/** Indented lines to append. */
-function notFound(report: DevReconcile): string {
-  return notFoundLines(report)
-    .map((line) => `\n${printable(line)}`)
-    .join('');
+/** Indented lines to append, for the calls that have left an object in place or found nothing. */
+function withoutEffect(report: DevReconcile): string {
+  const left = firstSummaries(report.left ?? []).map((summary) => `  left: ${summary}`);
+  return [...left, ...notFoundLines(report)].map((line) => `\n${printable(line)}`).join('');
 }
 
 /** Such as `because its spec changed`. */

@@ -1,0 +1,202 @@
+// Invariant `resolved-effect`.
+import { ConfigMap, Namespace, PersistentVolumeClaim, RoleBinding, Secret } from '@k8sop/builders';
+import { type AnyKind, customResource, type HandlerContext, kindsIn, Operator, Predicate, Type } from '@k8sop/operator';
+import type { OperatorTest } from '@k8sop/operator/testing';
+import { describe, expect, it, vi } from 'vitest';
+import { freezeWatch, Site, site } from '../children/child-fixtures.ts';
+import { reportsOnChannel } from '../observability/observed-operator.ts';
+import { testOperator } from '../test-operator.ts';
+
+const claim = new PersistentVolumeClaim('data', '1Gi');
+const binding = new RoleBinding('readers').role('reader').user('ann');
+const exists = async (t: OperatorTest, kind: AnyKind, name: string): Promise<boolean> => {
+  const object = await t.get(kind, name);
+  return object !== undefined && object.metadata.deletionTimestamp === undefined;
+};
+const outcomeOf = (call: Promise<unknown>): Promise<string> =>
+  call.then(
+    () => 'resolved',
+    (error: Error) => error.message,
+  );
+const bothWaysOut = expect.stringContaining('pass { owned: false } to delete it, or { owned: true } to leave it');
+
+describe('ctx.setStatus', () => {
+  const entry = Type.Object({ controllerName: Type.String(), note: Type.String() });
+  const fields = { phase: Type.String(), message: Type.String(), parents: Type.Array(entry) };
+  const status = Type.Partial(Type.Object(fields));
+  const Route = customResource({ group: 'example.com', version: 'v1', kind: 'Route', spec: Type.Object({}), status });
+
+  // Invariant `same-result`.
+  it.each([
+    ['keeps a field that a later call omits', {}, { phase: 'Ready', message: 'waiting' }],
+    ['removes a field whose last value is undefined', { message: undefined }, { phase: 'Ready' }],
+  ])('%s, in each reconcile alike', async (_, last, wanted) => {
+    const operator = Operator.for(Route).reconcile(async (ctx) => {
+      await ctx.setStatus({ phase: 'Syncing', message: 'waiting' });
+      await ctx.setStatus({ phase: 'Ready', ...last });
+    });
+    await using t = await testOperator(operator);
+    await t.apply(Route.manifest('shop', { spec: {} }));
+    for (let reconcile = 0; reconcile < 3; reconcile++) {
+      await t.idle();
+      expect((await t.get(Route, 'shop'))?.status).toEqual(wanted);
+      await t.restart();
+    }
+  });
+
+  it('keeps what other controllers have added, changed and removed in a list with controllerName since it was read', async () => {
+    const of = (controllerName: string, note = 'old') => ({ controllerName, note });
+    const newest = [of('changes', 'new'), of('adds')];
+    const share = async (ctx: HandlerContext<typeof Route>): Promise<void> => {
+      await t.setStatus(Route, 'shop', { parents: newest });
+      await ctx.setStatus({ parents: [...(ctx.resource.status?.parents ?? []), of('ours')] });
+    };
+    const reconcile = vi.fn<typeof share>(async () => {});
+    await using t = await testOperator(Operator.for(Route).reconcile(reconcile));
+    await t.apply(Route.manifest('shop', { spec: {} }));
+    await t.setStatus(Route, 'shop', { parents: [of('changes'), of('removes')] });
+    await t.idle();
+    reconcile.mockImplementationOnce(share);
+    await t.restart();
+    await t.idle();
+    expect((await t.get(Route, 'shop'))?.status?.parents).toEqual([...newest, of('ours')]);
+  });
+});
+
+describe('ctx.delete of an object that is not a child', () => {
+  const base = Operator.for(Site).owns(
+    { kind: RoleBinding, deletable: true },
+    { kind: PersistentVolumeClaim, deletable: true },
+  );
+
+  it.each([
+    [{}, bothWaysOut, true, undefined],
+    [{ owned: true }, 'resolved', true, ['RoleBinding readers, which is not a child']],
+    [{ owned: false }, 'resolved', false, undefined],
+  ])('with %j, has its effect or says that it had none', async (options, outcome, stays, left) => {
+    const reports = reportsOnChannel();
+    const outcomes: string[] = [];
+    await using t = await testOperator(
+      base.reconcile(async (ctx) => void outcomes.push(await outcomeOf(ctx.delete(RoleBinding, 'readers', options)))),
+    );
+    await t.apply(binding);
+    await t.idle();
+    await t.apply(site());
+    await t.idle();
+    expect([outcomes[0], await exists(t, RoleBinding, 'readers')]).toEqual([outcome, stays]);
+    expect(reports[0]?.left?.map(({ summary }) => summary)).toEqual(left);
+  });
+
+  it('costs no request outside a cleanup if the cache lacks the object', async () => {
+    await using t = await testOperator(base.reconcile((ctx) => ctx.delete(PersistentVolumeClaim, 'data')));
+    await t.idle();
+    t.api.trace.clear();
+    await t.apply(site());
+    await t.idle();
+    expect(t.api.trace.requests({ user: 'operator', resource: 'persistentvolumeclaims' })).toEqual([]);
+  });
+
+  it.each([
+    [{}, bothWaysOut, true],
+    [{ owned: false }, 'resolved', false],
+  ])('with %j, does not trust a cache that lags in a cleanup', async (options, outcome, stays) => {
+    const remove = (ctx: HandlerContext<typeof Site>) => ctx.delete(PersistentVolumeClaim, 'data', options);
+    const ended = Promise.withResolvers<string>();
+    await using t = await testOperator(
+      base.reconcile(remove).onDelete(async (ctx) => ended.resolve(await outcomeOf(remove(ctx)))),
+    );
+    await t.apply(site());
+    await t.idle();
+    await freezeWatch(t, 'persistentvolumeclaims');
+    await t.apply(claim);
+    await t.delete(Site, 'shop');
+    expect([await ended.promise, await exists(t, PersistentVolumeClaim, 'data')]).toEqual([outcome, stays]);
+  });
+});
+
+describe('a prune of kindsIn', () => {
+  const allowed = kindsIn('');
+  const manifests = { claim, namespace: new Namespace('team'), map: new ConfigMap('settings') };
+
+  async function pruned(...named: AnyKind[]): Promise<OperatorTest> {
+    const operator = Operator.for(Site)
+      .withFinalizer()
+      .owns({ kind: allowed, deletable: true }, ...named.map((kind) => ({ kind, deletable: true })))
+      .reconcile(async (ctx) => {
+        for (const page of ctx.resource.spec.pages) await ctx.apply(manifests[page as 'map'].toJSON());
+        await ctx.prune(allowed, ...named);
+      });
+    const t = await testOperator(operator, { rights: 'manifests' });
+    for (const pages of [Object.keys(manifests), []]) {
+      await t.apply(site(...pages));
+      await t.idle();
+    }
+    return t;
+  }
+  const remaining = (t: OperatorTest): Promise<boolean[]> =>
+    Promise.all(
+      Object.values(manifests).map((one) => exists(t, one.constructor as never, one.toJSON().metadata.name ?? '')),
+    );
+
+  it('skips claims and Namespaces, names them in the report, and leaves them to the deletion of their owner', async () => {
+    const reports = reportsOnChannel();
+    await using t = await pruned();
+    expect(await remaining(t)).toEqual([true, true, false]);
+    expect(
+      reports
+        .at(-1)
+        ?.left?.map(({ name }) => name)
+        .toSorted(),
+    ).toEqual(['data', 'team']);
+    await t.delete(Site, 'shop');
+    await t.untilGone(Namespace, 'team');
+    await t.untilGone(PersistentVolumeClaim, 'data');
+  });
+
+  it('deletes a Namespace if the call names that kind too', async () => {
+    await using t = await pruned(Namespace);
+    expect(await remaining(t)).toEqual([true, false, false]);
+  });
+});
+
+it.each([
+  ['Secret', 'stringData'],
+  ['Secret', 'data'],
+  ['ConfigMap', 'data'],
+])('ctx.apply throws for a plain %s with an undefined value in %s', async (kind, field) => {
+  const ended = Promise.withResolvers<string>();
+  const manifest = {
+    apiVersion: 'v1',
+    kind,
+    metadata: { name: 'login' },
+    [field]: { user: 'YQ==', password: undefined },
+  };
+  await using t = await testOperator(
+    Operator.for(Site)
+      .owns(Secret, ConfigMap)
+      .reconcile(async (ctx) => ended.resolve(await outcomeOf(ctx.apply(manifest)))),
+  );
+  await t.apply(site());
+  expect(await ended.promise).toContain(`the key "password" in ${field} of ${kind} login has no value`);
+});
+
+it('a new CRD reconciles no object that .where() has always rejected', async () => {
+  const Monitor = customResource({ group: 'other.example.com', version: 'v1', kind: 'Monitor', spec: Type.Object({}) });
+  const { apiVersion, kind, plural } = Monitor;
+  const reconciled: string[] = [];
+  const operator = Operator.for(Site)
+    .where(new Predicate(({ object }) => object.metadata.name === 'shop'))
+    .owns({ kind: { apiVersion, kind, plural, namespaced: true }, optional: true })
+    .reconcile(async (ctx) => void reconciled.push(ctx.name));
+  await using t = await testOperator(operator);
+  await t.apply({ ...site(), metadata: { name: 'rejected' } });
+  await t.apply(site());
+  await t.idle();
+  await t.apply(Monitor.crd());
+  await vi.waitFor(async () => {
+    await t.advance('30s');
+    expect(reconciled.length).toBeGreaterThan(1);
+  }, 30_000);
+  await t.idle();
+  expect(new Set(reconciled)).toEqual(new Set(['shop']));
+});
