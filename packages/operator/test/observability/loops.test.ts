@@ -151,21 +151,3 @@ describe('no loop is reported for', { timeout: 60_000 }, () => {
     expect(await warningsOf(stamps, progressWithEdit)).toEqual([]);
   });
 });
-
-it('warns once of a time in a status that changes 100 times in a minute, and records no event', async () => {
-  const log = new CapturedLog();
-  let count = 0;
-  const wakeUps: (() => void)[] = [];
-  const operator = operatorOf(async (ctx) => {
-    await ctx.setStatus({ note: new Date(++count * 1_000).toISOString() });
-    wakeUps.pop()?.();
-  }).source((add) => void wakeUps.push(...Array(104).fill(() => add({ namespace: 'default', name: 'shop' }))));
-  await using t = await testOperator(operator.logger(log.logger()));
-  await t.apply(shop);
-  await log.logged(() => count === 105);
-  await t.idle();
-  expect(log.lines.filter(({ level }) => level === 'warn')).toMatchObject([
-    { msg: expect.stringContaining('a time in a status'), object: 'WebApp shop', field: 'status.note' },
-  ]);
-  expect(await t.list(Event)).toEqual([]);
-}, 60_000);

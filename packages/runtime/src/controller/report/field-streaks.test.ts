@@ -1,14 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Trigger } from '../../queue/trigger.ts';
 import { seededRandom } from '../../random.ts';
-import {
-  childLoopOf,
-  nextChildStreaks,
-  nextStatusStreaks,
-  type Reconcile,
-  type Streak,
-  statusLoopOf,
-} from './field-streaks.ts';
+import { childLoopOf, nextChildStreaks, type Reconcile, type Streak } from './field-streaks.ts';
 
 const startMs = Date.UTC(2030, 0, 1);
 const web = { apiVersion: 'apps/v1', kind: 'Deployment', namespace: 'default', name: 'web' };
@@ -124,26 +117,5 @@ describe('ten changes of a field of a child', () => {
       .filter(({ value }) => value !== 'an order')
       .map((series): Series => ({ ...series, pauses: true, along: pick(['a count', 'a string'] as const) }));
     expect(steps.filter(loopOf)).toEqual([]);
-  });
-});
-
-describe('changes of a field of a status', () => {
-  const loopOf = (count: number, series: Series) =>
-    statusLoopOf(reconcilesOf('status.seen', count, series).reduce<readonly Streak[]>(nextStatusStreaks, []));
-
-  it.each<Series>([{ value: 'an ISO time', pauses: true }, { value: 'a number' }])(
-    'are a loop from the 100th for %j',
-    (series) => {
-      expect([loopOf(99, series), loopOf(100, series)?.field]).toEqual([undefined, 'status.seen']);
-    },
-  );
-
-  it.each<Series>([
-    { value: 'a string' },
-    { value: 'an ISO time', triggers: [timer] },
-    { value: 'an ISO time', everyMs: 700 },
-    { value: 'an ISO time', along: 'a count' },
-  ])('are no loop for %j', (series) => {
-    expect(loopOf(300, series)).toBeUndefined();
   });
 });

@@ -18,8 +18,6 @@ import type { WrittenObject } from '../reconcile-state/write-log.ts';
 
 const childRounds = 10;
 const childExpiryMs = 300_000;
-const statusRounds = 100;
-const statusWindowMs = 60_000;
 /** Bounds the memory per object. */
 const maxStreaks = 64;
 /** A number this close to the present is taken for a Unix time. */
@@ -79,30 +77,9 @@ export function nextChildStreaks(streaks: readonly Streak[], reconcile: Reconcil
   return longestFirst(grown, live.filter(lasts));
 }
 
-/** The streaks of times in a status after a reconcile. Each lasts for one minute from its first change. */
-export function nextStatusStreaks(streaks: readonly Streak[], reconcile: Reconcile): readonly Streak[] {
-  const { triggers, nowMs } = reconcile;
-  const written = reconcile.written.filter(({ fields }) => fields.some(isOfStatus));
-  if (written.length === 0 || triggers.some(isTimer)) return streaks;
-  const live = streaks.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
-  const grown = changedFields({ ...reconcile, written })
-    .filter((field) => field.isStamp && isOfStatus(field))
-    .map((field) => ({
-      expiresAtMs: nowMs + statusWindowMs,
-      ...grow(live, field),
-      mayPauseUntilMs: Number.POSITIVE_INFINITY,
-    }));
-  return longestFirst(grown, live);
-}
-
 export function childLoopOf([longest]: readonly Streak[]): ReportedLoop | undefined {
   if (longest === undefined || longest.count < childRounds) return undefined;
   return { child: longest.subject, field: fitPhrase(fieldName(longest.path)) };
-}
-
-export function statusLoopOf([longest]: readonly Streak[]): { object: string; field: string } | undefined {
-  if (longest === undefined || longest.count < statusRounds) return undefined;
-  return { object: longest.subject, field: fitPhrase(fieldName(longest.path)) };
 }
 
 /**
@@ -154,10 +131,6 @@ function isOfOtherObject({ reason, kind }: Trigger): boolean {
 
 function isTimer({ reason }: Trigger): boolean {
   return reason === 'requeue' || reason === 'retry' || reason === 'resync';
-}
-
-function isOfStatus({ path }: FieldChange): boolean {
-  return path.startsWith('status.');
 }
 
 function isNumber({ before, after }: FieldChange): boolean {
