@@ -46,15 +46,16 @@ describe('ctx.setStatus', () => {
 
   it('keeps what other controllers have added, changed and removed in a list with controllerName since it was read', async () => {
     const of = (controllerName: string, note = 'old') => ({ controllerName, note });
+    const read = [of('changes'), of('removes')];
     const newest = [of('changes', 'new'), of('adds')];
     const share = async (ctx: HandlerContext<typeof Route>): Promise<void> => {
       await t.setStatus(Route, 'shop', { parents: newest });
-      await ctx.setStatus({ parents: [...(ctx.resource.status?.parents ?? []), of('ours')] });
+      await ctx.setStatus({ parents: [...read, of('ours')] });
     };
     const reconcile = vi.fn<typeof share>(async () => {});
     await using t = await testOperator(Operator.for(Route).reconcile(reconcile));
     await t.apply(Route.manifest('shop', { spec: {} }));
-    await t.setStatus(Route, 'shop', { parents: [of('changes'), of('removes')] });
+    await t.setStatus(Route, 'shop', { parents: read });
     await t.idle();
     reconcile.mockImplementationOnce(share);
     await t.restart();

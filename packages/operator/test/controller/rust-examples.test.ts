@@ -33,7 +33,7 @@ it('the Quick Start creates its Deployment and its Service', async () => {
 
   await using t = await testOperator(Operator.for(WebApp).reconcile(reconcile).withFinalizer());
   await t.apply(WebApp.manifest('shop', { spec: { image: 'nginx:1', replicas: 2 } }));
-  expect((await t.until(Deployment, 'shop')).spec.replicas).toBe(2);
+  expect((await t.until(Deployment, 'shop')).spec?.replicas).toBe(2);
   expect((await t.until(Service, 'shop')).spec?.selector).toEqual({ app: 'shop' });
 });
 

@@ -30,7 +30,7 @@ export async function unchangedChild<T extends KubeObject>(
 export function withImmutablePartOf<T extends KubeObject>(live: T, manifest: T): T {
   const stored = immutablePartOf(live);
   const values = Object.keys(immutablePartOf(manifest)).map((name) => [name, stored[name]]);
-  return { ...manifest, spec: { ...Object(asJson(manifest)['spec']), ...Object.fromEntries(values) } };
+  return { ...manifest, spec: { ...(asJson(manifest)['spec'] as object), ...Object.fromEntries(values) } };
 }
 
 export function notReplaced(child: KubeObject, rejection: StatusError): UnchangedChildError {
