@@ -43,7 +43,14 @@ describe('the facade, installed with npm', { timeout: 300_000 }, () => {
 
 it("the separate packages let a user's declarations name every type", { timeout: 300_000 }, async () => {
   await using project = await projectWith(packed, '@k8sop/operator', 'pnpm');
-  await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', 'prom-client@^15', '@types/node@^24');
+  await pnpm(
+    project.folder,
+    'add',
+    '--prefer-offline',
+    'typebox@^1.4.0',
+    '@prometheus-io/client@^0.16',
+    '@types/node@^24',
+  );
   const library = await libraryOfEveryType(
     project,
     names.map((name) => `@k8sop/${name}`),

@@ -45,15 +45,24 @@ for (const folder of packageFolders) {
   for (const command of Object.keys(bin)) commands.set(`bin/${command}`, join(folder, `src/bin/${command}.ts`));
 }
 
-/** The runtime needs a few files of three libraries; `parts/` names them. */
+/** The runtime needs a few files of three libraries. Its folder `parts` has a file for each, which names them. */
+const partOf: Readonly<Record<string, string>> = {
+  undici: 'undici.js',
+  '@prometheus-io/client': 'prometheus.js',
+  '@kubernetes/client-node': 'client-node.js',
+};
+
 const runtimeParts: Plugin = {
   name: 'runtime parts',
   setup: (hooks) => {
-    hooks.onResolve({ filter: /^(undici|prom-client|@kubernetes\/client-node)(\/|$)/ }, ({ path, importer }) => {
-      if (!importer.startsWith(join(root, 'packages/runtime/'))) return undefined;
-      if (path.endsWith('.js')) return { path: createRequire(importer).resolve(path) };
-      return { path: join(root, `packages/runtime/parts/${basename(path)}.js`) };
-    });
+    hooks.onResolve(
+      { filter: /^(undici|@prometheus-io\/client|@kubernetes\/client-node)(\/|$)/ },
+      ({ path, importer }) => {
+        if (!importer.startsWith(join(root, 'packages/runtime/'))) return undefined;
+        if (path.endsWith('.js')) return { path: createRequire(importer).resolve(path) };
+        return { path: join(root, `packages/runtime/parts/${partOf[path]}`) };
+      },
+    );
   },
 };
 

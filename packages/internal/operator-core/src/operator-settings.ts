@@ -35,7 +35,7 @@ export interface ProbeOptions {
   readonly host?: string;
 }
 
-/** A prom-client `Registry`. */
+/** A `Registry` of `@prometheus-io/client`. */
 export type MetricsRegistry = PrometheusMetrics['registry'];
 
 /** The members that k8sop uses of a `Registry` of `@prometheus-io/client` or of prom-client. */

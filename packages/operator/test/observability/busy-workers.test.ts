@@ -1,7 +1,7 @@
 /** The warning about objects that wait while every worker is busy. */
 import { CapturedLog, WebApp, webApps } from '@k8sop/operator-core/test-support';
 import { runOperator, startTestCluster } from '@k8sop/operator-tools/test-support';
-import { Registry } from 'prom-client';
+import { Registry } from '@prometheus-io/client';
 import { expect, it } from 'vitest';
 
 it('names the oldest reconciles and the number of waiting objects', async () => {

@@ -1,6 +1,6 @@
 /** The standard `process_*` series of Prometheus clients, and the version of k8sop. A series that the user's registry has is kept. */
 import { readdirSync } from 'node:fs';
-import { Counter } from 'prom-client';
+import { Counter } from '@prometheus-io/client';
 import manifest from '../../package.json' with { type: 'json' };
 import type { CollectedGauge, PrometheusMetrics } from './prometheus-metrics.ts';
 

@@ -1,9 +1,14 @@
 /**
- * The metrics interface bound to a prom-client registry. One registry per manager; users may add their own series to
+ * The metrics interface bound to a Prometheus registry. One registry per manager; users may add their own series to
  * it.
  */
 
-import { Counter as PromCounter, Gauge as PromGauge, Histogram as PromHistogram, Registry } from 'prom-client';
+import {
+  Counter as PromCounter,
+  Gauge as PromGauge,
+  Histogram as PromHistogram,
+  Registry,
+} from '@prometheus-io/client';
 import type { Counter, Gauge, Histogram, MetricDeclaration, MetricLabels, Metrics } from '../metrics.ts';
 
 /** Bounds in seconds that suit both a 1 ms cache hit and a 1 min reconcile. */
@@ -16,7 +21,7 @@ export interface CollectedGauge extends MetricDeclaration {
   readonly collect: (set: (value: number, labels?: MetricLabels) => void) => void;
 }
 
-/** `Metrics` on a prom-client registry, which may also hold series of your own. */
+/** `Metrics` on a Prometheus registry, which may also hold series of your own. */
 export class PrometheusMetrics implements Metrics {
   readonly registry: Registry;
 

@@ -139,7 +139,7 @@ describe('the installed package k8sop', () => {
   });
 
   it("lets a user's declarations name every type of the package", async () => {
-    await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', 'prom-client@^15'); // a few types come from these packages
+    await pnpm(project.folder, 'add', '--prefer-offline', 'typebox@^1.4.0', '@prometheus-io/client@^0.16'); // a few types come from these packages
     const { emitted, errors } = await emitLibrary(project, await libraryOfEveryType(project, ['k8sop']));
     expect(errors).toBe('');
     expect(emitted).toContain('import("k8sop/builders/k8s/apps/v1").V1Deployment');
