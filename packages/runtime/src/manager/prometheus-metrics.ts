@@ -31,21 +31,21 @@ export class PrometheusMetrics implements Metrics {
 
   counter(declaration: MetricDeclaration): Counter {
     const series =
-      (this.registry.getSingleMetric(declaration.name) as PromCounter | undefined) ??
+      (this.registry.getSingleMetric(declaration.name) as PromCounter<string> | undefined) ??
       new PromCounter({ ...this.#common(declaration) });
     return { inc: (labels = {}, by = 1) => series.inc(labels, by) };
   }
 
   gauge(declaration: MetricDeclaration): Gauge {
     const series =
-      (this.registry.getSingleMetric(declaration.name) as PromGauge | undefined) ??
+      (this.registry.getSingleMetric(declaration.name) as PromGauge<string> | undefined) ??
       new PromGauge({ ...this.#common(declaration) });
     return { set: (value, labels = {}) => series.set(labels, value) };
   }
 
   histogram(declaration: MetricDeclaration): Histogram {
     const series =
-      (this.registry.getSingleMetric(declaration.name) as PromHistogram | undefined) ??
+      (this.registry.getSingleMetric(declaration.name) as PromHistogram<string> | undefined) ??
       new PromHistogram({
         ...this.#common(declaration),
         buckets: [...(declaration.buckets ?? durationBuckets)],
