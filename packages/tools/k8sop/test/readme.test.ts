@@ -9,13 +9,16 @@ const read = (path: string): string => readFileSync(join(import.meta.dirname, pa
 const blocks = codeBlocks(read('../../../../README.md'));
 const first = (language: string): string => blocks.find((block) => block.language === language)?.code ?? '';
 
-it('the first example is the tested operator', () => {
-  expect(first('ts')).toBe(read('project/operator.ts'));
+const start = '\nawait operator.run();\n';
+
+it('the first example is the tested operator, and starts it', () => {
+  expect(first('ts')).toBe(read('project/operator.ts') + start);
 });
 
 it('the added line turns the first example into a StatefulSet of three replicas', async () => {
   const [unchanged = '', added = ''] = first('diff').split(/^[ +]/m).slice(1);
   const source = first('ts')
+    .replace(start, '')
     .replace(' Operator,', ' Operator, RaftConfig,')
     .replace(unchanged, unchanged + added);
   const parent = join(import.meta.dirname, '../results'); // git ignores it, and a module there finds the packages

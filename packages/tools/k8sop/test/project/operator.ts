@@ -10,7 +10,7 @@ export const WebApp = customResource({
 
 async function reconcile(ctx: HandlerContext<typeof WebApp>): Promise<void> {
   const { image, replicas } = ctx.resource.spec;
-  const pods = { app: ctx.name, kind: ctx.resource.kind };
+  const pods = { app: ctx.name, kind: ctx.resource.kind }; // other kinds may use that name too
   const app = new Container('app', image);
   await ctx.apply(new Deployment(ctx.name).selector(pods).replicas(replicas).container(app));
 }
