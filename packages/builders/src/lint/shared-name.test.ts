@@ -10,6 +10,7 @@ import {
   Service,
   StatefulSet,
 } from '../index.ts';
+import { sharedNameProblem } from './shared-name.ts';
 
 const task = new Container('app', 'shop:1');
 const server = task.namedPort('http', 80).port(9090);
@@ -46,6 +47,13 @@ it.each<[string, ManifestsInput]>([
   ['a Job without a Service', [job]],
 ])('accepts %s', (_, others) => {
   expect(findings(others)).toEqual([]);
+});
+
+it.each([
+  { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', spec: { selector: null } },
+  { apiVersion: 'v1', kind: 'Service', spec: { selector: null, ports: null } },
+])('finds no problem in a $kind whose selector is null', (object) => {
+  expect(sharedNameProblem({ ...object, metadata: { name: 'shop' } }, { find: () => undefined })).toBeUndefined();
 });
 
 it.each(['shop:2', 'mirror.example.com/shop:1'])(

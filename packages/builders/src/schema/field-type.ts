@@ -19,3 +19,15 @@ export function fieldType(
   }
   return type;
 }
+
+const podSpecPaths = ['spec.template.spec', 'spec.jobTemplate.spec.template.spec', 'template.spec', 'spec'].map(
+  (path) => path.split('.'),
+);
+
+/** The path of the pod spec in a Pod, or in a built-in kind that has a pod template; undefined for other kinds. */
+export function podSpecPath(object: {
+  readonly apiVersion: string;
+  readonly kind: string;
+}): readonly string[] | undefined {
+  return podSpecPaths.find((path) => fieldType(object, path) === '@core.PodSpec');
+}

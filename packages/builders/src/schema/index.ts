@@ -14,6 +14,6 @@ export {
 export { definitionsText, kubernetesMinor } from '../gen/definitions.ts';
 export { closest } from './closest.ts';
 export { type Definition, type FieldDefinition, type FindDefinition, typeOfKind } from './definitions.ts';
-export { fieldType } from './field-type.ts';
+export { fieldType, podSpecPath } from './field-type.ts';
 export { anyDefinitionOf } from './further-definitions.ts';
 export { unknownFields } from './unknown-fields.ts';
