@@ -31,7 +31,11 @@ const web = new Deployment('web').container(app);
 const claim = new PersistentVolumeClaim('data', '1Gi');
 const withPod = (spec: object) => web.merge({ spec: { template: { spec } } });
 
-it.each<[string, (name: string | undefined) => Builder]>([
+interface Editable extends Builder {
+  merge(patch: {}): Builder;
+}
+
+it.each<[string, (name: string | undefined) => Editable]>([
   ['.namespace()', (name) => web.namespace(name)],
   ['.serviceAccount()', (name) => web.serviceAccount(name)],
   ['a second .serviceAccount()', (name) => web.serviceAccount('web').serviceAccount(name)],
@@ -42,7 +46,8 @@ it.each<[string, (name: string | undefined) => Builder]>([
   ['.serviceName()', (name) => new StatefulSet('db').container(app).serviceName(name as string)],
   ['new StatefulSet()', (name) => new StatefulSet('db', name as string).container(app)],
   ['.user()', (name) => new RoleBinding('a', 'a').user(name)],
-])("%s treats the name '' as undefined", (_, build) => {
+])("%s treats the name '' as undefined, with or without an edit", (_, build) => {
+  expect(build('').merge({}).toJSON()).toStrictEqual(build(undefined).toJSON());
   expect(build('').toJSON()).toStrictEqual(build(undefined).toJSON());
 });
 
@@ -60,17 +65,6 @@ describe('an edit sees an empty name', () => {
       { name: 'PW', valueFrom: { secretKeyRef: { name: 'mine', key: 'key' } } },
       url,
     ]);
-  });
-
-  it('of a subject, and can supply it', () => {
-    const binding = new RoleBinding('a', 'a').user('').patch([{ op: 'replace', path: '/subjects/0/name', value: 'u' }]);
-    expect(binding.toJSON().subjects).toMatchObject([{ name: 'u' }]);
-  });
-
-  it('that still acts as undefined if the edit leaves it', () => {
-    const ingress = new Ingress('a').defaultBackend('web', 80).set('spec.ingressClassName', 'nginx');
-    expect(ingress.ingressClass('').toJSON()).toEqual(ingress.toJSON());
-    expect(new RoleBinding('a', 'a').user('').merge({}).toJSON().subjects).toBeUndefined();
   });
 });
 
@@ -139,8 +133,11 @@ it("keeps the '' of .storageClass(), which means no class", () => {
   expect(claim.storageClass('').toJSON().spec?.storageClassName).toBe('');
 });
 
-it("keeps an empty name in a builder with an edit, so that an earlier release's pods do not restart", () => {
-  expect(withPod({ priority: 0 }).priorityClass('').toJSON().spec?.template.spec?.priorityClassName).toBe('');
+it.each<[string, Builder]>([
+  ['an edit', withPod({ priorityClassName: 'high' }).priorityClass('')],
+  ['from()', Deployment.from(web.priorityClass('high').toJSON()).priorityClass('')],
+])("keeps the name that %s has set before a call with ''", (_, builder) => {
+  expect(builder.toJSON()).toMatchObject({ spec: { template: { spec: { priorityClassName: 'high' } } } });
 });
 
 it.each<[string, Builder]>([
@@ -202,6 +199,30 @@ describe('.restricted()', () => {
 
   it('still sets runAsNonRoot with hostUsers: false', () => {
     const { spec } = withPod({ hostUsers: false }).restricted().toJSON();
+    expect(spec?.template.spec?.securityContext?.runAsNonRoot).toBe(true);
+  });
+
+  const asRoot = { hostUsers: false, securityContext: { runAsUser: 0 } };
+
+  it.each([
+    ['an edit', withPod(asRoot)],
+    ['from()', Deployment.from(withPod(asRoot).toJSON())],
+  ])('omits runAsNonRoot for a user 0 that comes from %s', (_, builder) => {
+    expect(JSON.stringify(builder.restricted())).not.toContain('runAsNonRoot');
+  });
+
+  it('sets runAsNonRoot only on the containers that do not run as user 0', () => {
+    const initContainers = [{ name: 'init', image: 'init:1', securityContext: { runAsUser: 0 } }];
+    const pod = withPod({ hostUsers: false, initContainers }).restricted().toJSON().spec?.template.spec;
+    const holders = [pod, pod?.initContainers?.[0], pod?.containers[0]];
+    expect(holders.map((holder) => holder?.securityContext?.runAsNonRoot)).toEqual([undefined, undefined, true]);
+  });
+
+  it('keeps a runAsNonRoot that the author has set beside user 0', () => {
+    const { spec } = withPod({ securityContext: { runAsNonRoot: true } })
+      .restricted()
+      .merge({ spec: { template: { spec: asRoot } } })
+      .toJSON();
     expect(spec?.template.spec?.securityContext?.runAsNonRoot).toBe(true);
   });
 

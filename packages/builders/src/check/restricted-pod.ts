@@ -76,7 +76,7 @@ function checkPod(spec: Partial<V1PodSpec>, path: string, deny: Deny): void {
 }
 
 /** In a user namespace, the root of a container is not the root of the node. */
-function mayRunAsRoot({ hostUsers }: Partial<V1PodSpec>): boolean {
+export function mayRunAsRoot({ hostUsers }: Partial<V1PodSpec>): boolean {
   return hostUsers === false;
 }
 

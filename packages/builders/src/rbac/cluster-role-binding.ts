@@ -1,5 +1,4 @@
 /** ClusterRoleBinding: grants the permissions of a ClusterRole cluster-wide. */
-import { removeNameless } from '../empty-names.ts';
 import { type GuardedCalls } from '../guard-calls.ts';
 import { appended } from '../overlay.ts';
 import type { Report } from '../builder-error.ts';
@@ -66,8 +65,8 @@ class ClusterRoleBindingBuilder<M extends ClusterRoleBindingCalls = ClusterRoleB
   }
 
   private withSubject(subject: RbacV1Subject): this {
-    const next = this.with({ subjects: appended(this.state.fields.subjects, subject) });
-    return subject.name === '' ? next.withSafeguard({ finish: removeNameless(['subjects']) }) : next;
+    if (subject.name === '') return this;
+    return this.with({ subjects: appended(this.state.fields.subjects, subject) });
   }
 }
 
