@@ -49,7 +49,7 @@ function matchAddresses(status: JsonObject): JsonObject {
 /** The deprecated `serviceAccount` mirrors `serviceAccountName`. */
 function mirrorServiceAccount(spec: JsonObject): JsonObject {
   const name = textAt(spec, 'serviceAccountName') || textAt(spec, 'serviceAccount');
-  return name === '' ? spec : fill(spec, { serviceAccountName: name, serviceAccount: name });
+  return name === '' ? spec : { ...spec, serviceAccountName: name, serviceAccount: name };
 }
 
 /** With `hostNetwork`, `hostPort` defaults to `containerPort`. */

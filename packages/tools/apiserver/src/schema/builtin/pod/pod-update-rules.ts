@@ -19,6 +19,8 @@ const changeable = [
   '`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)',
 ].join(',');
 
+const maps = ['nodeSelector', 'overhead'];
+
 /** Validates the change from one valid spec to another. */
 export const podChange: Change = (now, before, at) => {
   const [spec, old] = [objectAt(now, 'spec'), objectAt(before, 'spec')];
@@ -97,15 +99,17 @@ function narrowNodeSelector(given: JsonObject, old: JsonObject, at: Place): void
 function describeDifference(after: JsonObject, before: JsonObject): string {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
   return names
-    .filter((name) => !sameJson(before[name], after[name]) && !(isEmpty(before[name]) && isEmpty(after[name])))
+    .filter((name) => !sameJson(before[name], after[name]) && !(isUnset(before, name) && isUnset(after, name)))
     .flatMap((name) => [describeField('-', name, before[name]), describeField('+', name, after[name])])
     .filter((line) => line !== '')
     .join('\n');
 }
 
-function isEmpty(value: JsonValue | undefined): boolean {
+/** An empty struct, such as `affinity: {}`, is a pointer in Go, and differs from an absent one. */
+function isUnset(spec: JsonObject, name: string): boolean {
+  const value = spec[name];
   if (Array.isArray(value)) return value.length === 0;
-  return value === undefined || (isJsonObject(value) && Object.keys(value).length === 0);
+  return value === undefined || (maps.includes(name) && isJsonObject(value) && Object.keys(value).length === 0);
 }
 
 function describeField(sign: '-' | '+', name: string, value: JsonValue | undefined): string {
