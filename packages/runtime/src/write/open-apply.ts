@@ -6,6 +6,7 @@ import { keyOf } from '../object/object-key.ts';
 import { type Configuration, type LastApply, undoerOf } from './applied-configurations.ts';
 import { asRead, type Attempt } from './attempt.ts';
 import { explainDroppedZeros } from './dropped-zeros.ts';
+import { assertNotHeadless, dropsClusterIP } from './headless-service.ts';
 import { keepReplicas } from './kept-replicas.ts';
 import type { ApplyRequest, ApplyResult, ResolvedConflicts } from './object-writer.ts';
 import type { PatchEntries } from './patch-entries.ts';
@@ -82,6 +83,7 @@ export class OpenApply<T extends KubeObject> implements Disposable {
       for (let seen = this.#seen; ; ) {
         const stop = request.isChecked === true && seen.isCovered ? await check?.(seen.live) : undefined;
         if (stop !== undefined) return stop;
+        if (dropsClusterIP(request, seen.live)) await assertNotHeadless(this.#client, request, seen);
         const step = await this.send();
         if (step.type === 'applied') return step;
         seen = step.seen;
