@@ -10,6 +10,7 @@ export type WarningName =
   | 'K8SOP_REPEATED_JOB' // after a fault, a Job ran again: keep the Job until the status has its result, or pass `{ ignore: ['Job history'] }`
   | 'K8SOP_NOTHING_RECONCILED' // `checkRecovery` or `checkSpecs` saw no reconcile, so it checked nothing: use a namespace and labels that the operator selects
   | 'K8SOP_SAMPLED_FAULTS' // `checkRecovery` injected only a sample of the faults: pass `budget`
+  | 'K8SOP_SAMPLED_CHANGES' // `checkSpecs` tried only a sample of the changes: pass `budget`
   | 'K8SOP_ALL_RECONCILES_FAIL' // all objects of a controller fail at the end of a scenario, without any fault: also leave an object that succeeds
   | 'K8SOP_UNREADABLE_RESULT'; // a check cannot compare an object without public fields: return its data
 
@@ -18,6 +19,7 @@ export const failsNoTest: readonly WarningName[] = [
   'K8SOP_CLEANUP_SKIPPED', // a race between the test and the operator
   'K8SOP_NOT_STARTED', // a slow machine, or a test of missing permissions
   'K8SOP_REPEATED_JOB', // the Job may be idempotent
+  'K8SOP_SAMPLED_CHANGES', // any large CRD
   'K8SOP_SAMPLED_FAULTS', // any large scenario
 ];
 

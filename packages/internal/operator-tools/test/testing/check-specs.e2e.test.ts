@@ -1,7 +1,7 @@
 /** `checkSpecs` finds planted bugs, and passes their fixes. Each test varies only the field that it is about. */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { ConfigMap, Container, Deployment, Job, Secret, Service, StatefulSet } from '@k8sop/builders';
+import { ConfigMap, Container, Deployment, Job, NetworkPolicy, Secret, Service, StatefulSet } from '@k8sop/builders';
 import { BuiltIn, Conditions, customResource, immutable } from '@k8sop/builders/crd';
 import { Pod as PodKind } from '@k8sop/builders/kinds';
 import { Operator } from '@k8sop/operator-core';
@@ -221,6 +221,7 @@ describe('checkSpecs', { timeout: 120_000 }, () => {
     expect(await check(named, ['spec.backup', 'spec.engine', 'spec.size', 'spec.tag'], { skip: 'spec.tag' })).toEqual({
       fieldsWithoutEffect: ['spec.backup'],
       fieldsNotVaried: ['spec.size'],
+      omitted: [],
       changes: ['spec.backup: true → false', 'spec.engine: "a" → "b"'],
       changesNotCompared: [expect.stringMatching(/^spec.engine: "a" → "b" \(.*immutable/)],
     });
@@ -250,3 +251,44 @@ it('does not compare a change that comes after the operator has deleted its obje
     'spec.backup: true → false and back (the operator has deleted the Database before this change)',
   ]);
 }, 120_000);
+
+describe('values that no field manager owns', { timeout: 60_000 }, () => {
+  it('finds a service account that stays after a plain apply has dropped it', async () => {
+    const operator = databases(async (ctx, { backup }) => {
+      const web = new Deployment('db').namespace('default').container(container());
+      const manifest = web.serviceAccount(backup ? 'backup' : undefined).toJSON();
+      await ctx.client.apply(Deployment, manifest, { fieldManager: 'plain', signal: ctx.signal });
+    }).uses(Deployment, ['create', 'patch']);
+    await expect(check(operator, 'spec.backup')).rejects.toThrow(/serviceAccountName.*"backup"/);
+  });
+
+  it('passes a service account that ctx.apply drops', async () => {
+    const operator = databases((ctx, { backup }) =>
+      ctx.apply(new Deployment('db').container(container()).serviceAccount(backup ? 'backup' : undefined)),
+    ).owns(Deployment);
+    expect(await check(operator, 'spec.backup')).toMatchObject({ fieldsWithoutEffect: [], changesNotCompared: [] });
+  });
+
+  it('passes the first egress rule of a NetworkPolicy without policyTypes', async () => {
+    const operator = databases((ctx, { backup }) => {
+      const egress = backup ? {} : { egress: [{ ports: [{ port: 53 }] }] };
+      return ctx.apply(NetworkPolicy.manifest('db', { spec: { podSelector: {}, ...egress } }));
+    }).owns(NetworkPolicy);
+    expect(await check(operator, 'spec.backup')).toMatchObject({ fieldsWithoutEffect: [], changesNotCompared: [] });
+  });
+});
+
+describe('budget', { timeout: 60_000 }, () => {
+  const ignoring = databases(async () => {});
+
+  it('limits the changes, and judges no field of which a change is omitted', async () => {
+    const report = await check(ignoring, ['spec.backup', 'spec.size', 'spec.tag'], { budget: 1 });
+    expect([report.changes.length, report.omitted.length]).toEqual([1, 2]);
+    expect(report.fieldsWithoutEffect).toEqual([report.changes[0]?.split(':')[0]]);
+    expect(report.fieldsNotVaried).toEqual([]);
+  });
+
+  it('rejects a budget that is not a number of runs', async () => {
+    await expect(check(ignoring, 'spec.size', { budget: -1 })).rejects.toThrow('checkSpecs: budget is -1');
+  });
+});

@@ -18,6 +18,12 @@ export function assertNames(option: string, value: unknown, example: string): vo
   throw new RuntimeError('OPTION_INVALID', message);
 }
 
+/** @throws RuntimeError `OPTION_INVALID` unless `budget` is a number of runs */
+export function assertBudget(check: string, budget: unknown): void {
+  if (typeof budget === 'number' && budget >= 0) return;
+  throw new RuntimeError('OPTION_INVALID', `${check}: budget is ${String(budget)}; pass a number of runs, or Infinity`);
+}
+
 /** Outside state that cannot be read would be equal in all runs. */
 export function warnOfUnreadableResult(check: string, { state }: Outcome): void {
   if (!JSON.stringify(state['result'] ?? null).includes(unreadable)) return;

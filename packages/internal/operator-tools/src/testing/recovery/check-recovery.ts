@@ -6,7 +6,7 @@ import type { TestOptions } from '../test-cluster.ts';
 import type { OperatorSource, OperatorTest } from '../test-operator.ts';
 import { Alarm, runCases } from './alarms.ts';
 import type { Path } from './align-trees.ts';
-import { assertNames, selects, warnOfUnreadableResult } from './check-options.ts';
+import { assertBudget, assertNames, selects, warnOfUnreadableResult } from './check-options.ts';
 import type { Outcome } from './cluster-history.ts';
 import { Expectation, listed } from './expectation.ts';
 import {
@@ -365,11 +365,7 @@ function assertArguments(scenario: unknown, { ignore = [], budget = 0 }: Recover
     );
   }
   assertNames('checkRecovery: ignore', ignore, 'status.primary');
-  if (typeof budget !== 'number' || !(budget >= 0))
-    throw new RuntimeError(
-      'OPTION_INVALID',
-      `checkRecovery: budget is ${String(budget)}; pass a number of runs, or Infinity`,
-    );
+  assertBudget('checkRecovery', budget);
 }
 
 function unrepeatable(differences: readonly string[], cause?: unknown): RuntimeError {

@@ -1,5 +1,5 @@
 /** The faults that `checkRecovery` injects, one in each run. Pure. */
-import { seededRandom } from '@k8sop/runtime/internal';
+import { inTurns } from './in-turns.ts';
 
 type RequestFaultType =
   | 'crash-before'
@@ -102,21 +102,14 @@ export function sampleOf(
   { steps }: RunLog,
   { budget, seed }: { readonly budget: number; readonly seed: number },
 ): readonly Fault[] {
-  const random = seededRandom(seed);
   const groupOf = (fault: Fault): string => {
     if (!('request' in fault)) return 'resource' in fault ? fault.resource : '';
     const next = fault.type === 'race' ? steps[fault.request.step]?.name.split(' ', 1)[0] : '';
     return `${fault.type} ${fault.request.name.split(' ', 2).join()} ${next}`;
   };
-  const shuffled = faults
-    .filter(({ type }) => sampledTypes.some((sampled) => sampled === type))
-    .map((fault) => ({ fault, order: random.next() }))
-    .sort((a, b) => a.order - b.order);
-  const groups = [...Map.groupBy(shuffled, ({ fault }) => groupOf(fault)).values()];
-  const byRound = groups
-    .flatMap((group) => group.map(({ fault }, round) => ({ fault, round })))
-    .sort((a, b) => a.round - b.round);
-  const omitted = new Set(byRound.slice(Math.max(budget, groups.length)).map(({ fault }) => fault));
+  const optional = faults.filter(({ type }) => sampledTypes.some((sampled) => sampled === type));
+  const groupCount = new Set(optional.map(groupOf)).size;
+  const omitted = new Set(inTurns(optional, groupOf, seed).slice(Math.max(budget, groupCount)));
   return faults.filter((fault) => !omitted.has(fault));
 }
 

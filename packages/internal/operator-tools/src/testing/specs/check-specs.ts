@@ -15,10 +15,11 @@ import {
 } from '@k8sop/runtime';
 import type { Path } from '../recovery/align-trees.ts';
 import { Alarm, runCases } from '../recovery/alarms.ts';
-import { assertNames, selects, warnOfUnreadableResult } from '../recovery/check-options.ts';
+import { assertBudget, assertNames, selects, warnOfUnreadableResult } from '../recovery/check-options.ts';
 import type { Outcome } from '../recovery/cluster-history.ts';
 import { Expectation, listed } from '../recovery/expectation.ts';
 import { describeFailure, isProgrammingError } from '../recovery/handler-errors.ts';
+import { inTurns } from '../recovery/in-turns.ts';
 import { type ClusterOptions, startTestCluster, type TestOptions } from '../test-cluster.ts';
 import { instanceOf, type OperatorSource, type OperatorTest } from '../test-operator.ts';
 import { managedPart } from './managed-part.ts';
@@ -60,6 +61,22 @@ export interface SpecsOptions extends TestOptions {
    * skip: ['spec.image']
    */
   readonly skip?: string | readonly string[];
+  /**
+   * The number of changes to try. If the spec has more, a sample runs, which varies as many different fields as it can. `Infinity` runs all.
+   * @default 64, and `Infinity` with `only`
+   *
+   * @example
+   * budget: Infinity
+   */
+  readonly budget?: number;
+  /**
+   * The same seed selects the same sample.
+   * @default 1
+   *
+   * @example
+   * seed: 7
+   */
+  readonly seed?: number;
 }
 
 /** What a successful `checkSpecs` has covered. */
@@ -72,6 +89,8 @@ export interface SpecsReport {
   readonly changes: readonly string[];
   /** Those of `changes`, or their ways back, that were not compared with a new object, each with the reason. */
   readonly changesNotCompared: readonly string[];
+  /** The changes that exceeded `budget`. Their fields are in neither `fieldsWithoutEffect` nor `fieldsNotVaried`. */
+  readonly omitted: readonly string[];
 }
 
 interface Verdict {
@@ -80,6 +99,7 @@ interface Verdict {
 }
 
 const minuteMs = 60_000;
+const defaultBudget = 64;
 /** Two runs may generate the same value by chance. */
 const maxSamples = 4;
 const maxCauses = 5;
@@ -98,10 +118,12 @@ export async function checkSpecs<K extends AnyKind>(
   example: Manifestable<KubeObject>,
   options: SpecsOptions = {},
 ): Promise<SpecsReport> {
-  const { ignore = [], only, skip } = options;
+  const { ignore = [], only, skip, seed = 1 } = options;
+  const { budget = only === undefined ? defaultBudget : Number.POSITIVE_INFINITY } = options;
   const calledMs = performance.now();
   const installed = { schemas: new Map() };
   assertNames('checkSpecs: ignore', ignore, 'status.primary');
+  assertBudget('checkSpecs', budget);
   const object = JSON.parse(JSON.stringify(example) ?? '{}') as KubeObject & { readonly spec?: unknown };
   const schema = await specSchemaOf(operator, object, { ...options, installed });
   const { fields, changes } = specChanges(object.spec ?? {}, schema);
@@ -126,8 +148,29 @@ export async function checkSpecs<K extends AnyKind>(
     });
     if (verdict !== 'rejected') checked.push({ ...change, ...verdict });
   };
-  const cases = changes.filter(({ field }) => isWanted(field));
+  const planned = changes.filter(({ field }) => isWanted(field));
+  const omitted = new Set(inTurns(planned, ({ field }) => field, seed).slice(budget));
+  const cases = planned.filter((change) => !omitted.has(change));
   await runCases({ check: 'checkSpecs', cases, nameOf: ({ field }) => field, run }, calledMs);
+  if (omitted.size > 0 && options.budget === undefined) {
+    const remedy = 'pass { budget: Infinity } to run all, or a number to accept a sample';
+    warn(
+      'K8SOP_SAMPLED_CHANGES',
+      `checkSpecs tried a sample of ${cases.length} of ${planned.length} changes; ${remedy}`,
+    );
+  }
+  return reportOf(
+    fields.filter(isWanted),
+    checked,
+    planned.filter((change) => omitted.has(change)),
+  );
+}
+
+function reportOf(
+  fields: readonly string[],
+  checked: readonly (SpecChange & Verdict)[],
+  omitted: readonly SpecChange[],
+): SpecsReport {
   const within = (field: string) => checked.filter((change) => selects(field, change.field, fieldSeparator));
   const outermost = (names: readonly string[]) =>
     names.filter(
@@ -138,14 +181,15 @@ export async function checkSpecs<K extends AnyKind>(
           fieldSeparator,
         ),
     );
-  const wanted = fields.filter(isWanted);
+  const covered = fields.filter((field) => !omitted.some((change) => selects(field, change.field, fieldSeparator)));
   return {
     fieldsWithoutEffect: outermost(
-      wanted.filter((field) => within(field).length > 0 && !within(field).some(({ hasEffect }) => hasEffect)),
+      covered.filter((field) => within(field).length > 0 && !within(field).some(({ hasEffect }) => hasEffect)),
     ),
-    fieldsNotVaried: outermost(wanted.filter((field) => within(field).length === 0)),
+    fieldsNotVaried: outermost(covered.filter((field) => within(field).length === 0)),
     changes: checked.map(({ title }) => title),
     changesNotCompared: checked.flatMap(({ title, notCompared }) => notCompared.map((what) => `${title} ${what}`)),
+    omitted: omitted.map(({ title }) => title),
   };
 }
 

@@ -21,6 +21,25 @@ describe('the managed part of an object', () => {
     expect(managedPart({ apiVersion: 'v1', kind: 'Secret', metadata, data } as never)).toMatchObject({ data });
   });
 
+  it.each([
+    [{ serviceAccountName: 'old', serviceAccount: 'old' }, 'old'],
+    [{}, 'default'],
+  ])('has the effective account of the pod spec %o, which nobody owns', (pod, serviceAccountName) => {
+    const workload = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'a' } };
+    expect(managedPart({ ...workload, spec: { template: { spec: pod } } } as never)).toEqual({
+      ...workload,
+      spec: { template: { spec: { serviceAccountName } } },
+    });
+  });
+
+  it.each([
+    ['None', { clusterIP: 'None' }],
+    ['10.96.0.7', undefined],
+  ])('shows whether a Service with the unowned clusterIP %s is headless', (clusterIP, expected) => {
+    const service = { ...type, metadata: { name: 'a' } };
+    expect(managedPart({ ...service, spec: { clusterIP } } as never)).toEqual({ ...service, spec: expected });
+  });
+
   it('has only the name once the last managed field is removed', () => {
     expect(partOf()).toEqual({ ...type, metadata: { name: 'a' } });
   });
