@@ -9,7 +9,7 @@ import { ownField, setField } from '../own-field.ts';
 
 type Keys<T> = T extends readonly unknown[] ? never : T extends object ? Extract<keyof T, string> : never;
 
-/** `P` itself when it is a path of `T`, otherwise the paths that could continue it: the compiler's suggestion. */
+/** `P` if it is a valid path in `T`. Otherwise the valid continuations, which the compiler then suggests. */
 export type FieldPath<T, P extends string, Done extends string = ''> = P extends `${infer Head}.${infer Rest}`
   ? Head extends Keys<NonNullable<T>>
     ? FieldPath<NonNullable<NonNullable<T>[Head]>, Rest, `${Done}${Head}.`>
@@ -39,7 +39,7 @@ export function readAt(source: object, path: readonly string[]): unknown {
   return value;
 }
 
-/** A copy of `source` with `value` at `path`; everything beside the path is shared. */
+/** Returns a copy of `source` with `value` at `path`. Only the objects along the path are copied. */
 export function withAt<T extends object>(source: T, path: readonly string[], value: unknown, overlay: Overlay): T {
   const [key, ...rest] = path;
   if (key === undefined) return value as T;
@@ -48,13 +48,13 @@ export function withAt<T extends object>(source: T, path: readonly string[], val
   return overlay(source as Bag, { [key]: withAt(inner, rest, value, overlay) }) as T;
 }
 
-/** Writes `value` at `path` in place, creating objects on the way. */
+/** Writes `value` at `path` in place, and creates missing parent objects. */
 export function writeAt(target: object, path: readonly string[], value: unknown): void {
   const last = path.at(-1);
   if (last !== undefined) setField(objectAt(target, path.slice(0, -1)), last, value);
 }
 
-/** The object at `path` in place, created where it is missing. */
+/** Returns the object at `path`, and creates it in `target` if it is missing. */
 export function objectAt<O extends object>(target: object, path: readonly string[]): O {
   let value = target;
   for (const key of path) {

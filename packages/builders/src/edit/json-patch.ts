@@ -66,7 +66,7 @@ interface Place {
   readonly key: string;
 }
 
-/** The place a pointer names; its parent exists, the value itself may not. */
+/** The location that a JSON Pointer refers to. Its parent exists, but the value itself may not. */
 function find(root: Holder, pointer: string): Place | undefined {
   if (typeof pointer !== 'string' || (pointer !== '' && !pointer.startsWith('/'))) return undefined;
   const keys = pointer.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));

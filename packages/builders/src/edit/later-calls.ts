@@ -1,8 +1,6 @@
 /**
- * Finds what the typed calls after an edit have set, and which of those calls the edit undoes.
- *
- * `earlier` is what the typed calls had set when the edit was recorded, and `typed` is what all of them set. `before` and `after` are
- * the draft on both sides of the edit.
+ * Edits run after all typed calls, but a typed call that follows an edit in the chain must win over it. This file finds the fields that
+ * those later calls have set, and detects which of them an edit has overwritten or removed.
  */
 import { hasMethod } from '../has-method.ts';
 import { isObject } from '../is-object.ts';
@@ -12,24 +10,30 @@ import { canonical } from '../render/canonical.ts';
 import { sameJson } from '../syntax/same-json.ts';
 import { hasTwoSources } from './two-sources.ts';
 
+/** Four versions of one field. */
 export interface Versions {
+  /** As the typed calls had set it when the edit was recorded. */
   readonly earlier: unknown;
+  /** As all typed calls have set it, including the later ones. */
   readonly typed: unknown;
+  /** In the draft before the edit runs. */
   readonly before: unknown;
+  /** In the draft after the edit has run. */
   readonly after: unknown;
 }
 
+/** A later typed call whose effect an edit has undone. */
 export interface UndoneCall {
   readonly path: readonly string[];
   /** The value at `path` before the edit. */
   readonly value: unknown;
-  /** The items, if the calls add to a list. */
+  /** The items that the call has added, if `path` is a list. */
   readonly items?: readonly unknown[];
-  /** The edit has kept the items, but has given one of them a second source. */
+  /** True if the edit has kept the items, but has given one of them a second source, such as `valueFrom` beside `value`. */
   readonly isContested?: boolean;
 }
 
-/** A copy of the parts of `draft` that later calls have set. A copy of the whole draft would double the cost of building it. */
+/** Copies only the fields of `draft` that later calls have set. Copying the whole draft would double the cost of a build. */
 export function laterParts(earlier: unknown, typed: unknown, draft: unknown): unknown {
   if (!isObject(typed) || !isObject(draft) || hasMethod<{ toJSON(): unknown }>(draft, 'toJSON'))
     return canonical(draft);
@@ -44,7 +48,7 @@ export function laterParts(earlier: unknown, typed: unknown, draft: unknown): un
   return parts;
 }
 
-/** Sets each single value of a later call again, in `after`. It creates no parent. */
+/** Writes the scalar values of later calls back into `after`. It does not recreate a parent object that the edit has removed. */
 export function restoreLaterValues(versions: Versions): void {
   const { earlier, typed, before, after } = versions;
   if (typed === earlier || !isObject(typed) || !isObject(after)) return;
@@ -55,7 +59,7 @@ export function restoreLaterValues(versions: Versions): void {
   }
 }
 
-/** The later calls whose value the edit has lost. The edit may add to such a value, unless the call replaces it whole. */
+/** Finds the later calls whose value is missing after the edit. An edit may extend a value, unless the call replaces that value whole. */
 export function undoneCalls(versions: Versions, path: readonly string[] = []): UndoneCall[] {
   const { earlier, typed, before, after } = versions;
   if (typed === earlier || sameJson(before, after)) return [];
@@ -81,20 +85,20 @@ function hasSecondSource(list: unknown, item: unknown): boolean {
   return Array.isArray(list) && list.some((one) => contains(one, item) && hasTwoSources(one)) && !hasTwoSources(item);
 }
 
-/** The items that the calls have named, also those that the list had already. */
+/** The items that the later calls were given, including any that the list already had. */
 function namedItems(earlier: readonly unknown[], typed: readonly unknown[]): readonly unknown[] {
   return (
     unitedSince(earlier, typed) ?? (typed.some(isObject) ? addedItems(earlier, typed) : typed.slice(earlier.length))
   );
 }
 
-/** A call that has added no value to a set has repeated one, so the edit must keep them all. */
+/** The items that the edit must keep. If a call only repeated a value of a set, we cannot tell which one, so all values count. */
 function addedItems(earlier: readonly unknown[], typed: readonly unknown[]): readonly unknown[] {
   const added = typed.filter((item) => !earlier.includes(item));
   return added.length > 0 || typed.some(isObject) ? added : typed;
 }
 
-/** Whether `whole` has each value of `part`. */
+/** Whether `part` is a deep subset of `whole`. */
 export function contains(whole: unknown, part: unknown): boolean {
   if (Array.isArray(part))
     return Array.isArray(whole) && part.every((item) => whole.some((one) => contains(one, item)));

@@ -1,20 +1,20 @@
-/** The type information that a strategic merge needs. The schemas of `@k8sop/apiserver` provide it, and more. */
+/** The schema information that a strategic merge needs. The schema nodes of `@k8sop/apiserver` implement this interface too. */
 import { definitionOf, type FieldDefinition } from '../schema/definitions.ts';
 
 /** Any value that JSON can hold. */
 export type JsonValue = null | boolean | number | string | JsonValue[] | { [key: string]: JsonValue };
 
-/** What a strategic merge must know of one node of a schema. */
+/** One node of a schema, as a strategic merge sees it. */
 export interface MergeNode {
-  /** Objects: the nodes of declared fields. */
+  /** For an object: the schemas of its declared fields. */
   readonly properties: { get(name: string): MergeNode | undefined } | undefined;
-  /** Objects used as maps: the node of every value. */
+  /** For a map: the schema of its values. */
   readonly additionalProperties: MergeNode | undefined;
   readonly items: MergeNode | undefined;
   /** `atomic` lists are replaced, `set` lists hold unique scalars, `map` lists merge by the keys of their items. */
   readonly listType: 'atomic' | 'set' | 'map';
   readonly listMapKeys: readonly string[];
-  /** The one key of a list where patches differ from apply. */
+  /** The list's `patchMergeKey`, if a strategic merge patch uses another key than server-side apply. */
   readonly patchMergeKey: string | undefined;
   readonly patchStrategy: 'merge' | 'replace' | 'retainKeys' | undefined;
   /** The default of an absent value. */
@@ -46,7 +46,7 @@ function membersOf(type: string): MergeNode['properties'] {
   };
 }
 
-/** Custom resources hold parts of pods: a list merges by the keys that a pod's list of that name has. */
+/** Custom resources often embed parts of a pod spec. A list therefore merges by the same keys as the pod's list of that name. */
 const customMembers: NonNullable<MergeNode['properties']> = {
   get: (name) => {
     if (name === 'metadata') return mergeNode('@meta.ObjectMeta');

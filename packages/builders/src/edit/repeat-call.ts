@@ -1,4 +1,9 @@
-/** Applies a typed call again to a draft in which an edit has undone it. */
+/**
+ * Reapplies a typed call after an edit has undone it, so that the later call wins.
+ *
+ * A call that sets a field writes its value again. A call that adds list items merges them into the edited list by their keys. The tables
+ * below name the lists for which the API schema does not say how to do that.
+ */
 import { isObject } from '../is-object.ts';
 import { ownField, setField } from '../own-field.ts';
 import { canonical } from '../render/canonical.ts';
@@ -9,89 +14,103 @@ import type { JsonValue, MergeNode } from './merge-node.ts';
 import { identityIn, memberOf } from './strategic-merge.ts';
 import { keepingReferences } from './variable-order.ts';
 
-/** The field that holds a list. */
-interface Place {
+/** The name and the schema of a list field. */
+interface ListField {
   readonly name: string;
   readonly node: MergeNode | undefined;
 }
 
-/** The API's definitions give these lists no key, although the server rejects two items with the same value at this path. */
-const unlistedKeys: ReadonlyMap<string, readonly string[]> = new Map([
+/** The key paths of lists that have no merge key in the API schema, although the API server rejects duplicates in them. */
+const implicitKeys: ReadonlyMap<string, readonly string[]> = new Map([
   ['limits', ['type']],
   ['resizePolicy', ['resourceName']],
   ['sysctls', ['name']],
   ['volumeClaimTemplates', ['metadata', 'name']],
 ]);
 
-/** The fields of an item of these lists only make sense together, so a call replaces the item of its key. */
-const listsOfWholes: ReadonlySet<string> = new Set(['env', 'volumeMounts', 'volumes']);
+/** In these lists, a call replaces the item with the same key instead of merging into it, because an item's fields depend on each other. */
+const listsWithAtomicItems: ReadonlySet<string> = new Set(['env', 'volumeMounts', 'volumes']);
 
+/** Lists whose call replaces the whole list, although `later-calls.ts` reports its items so that an edit may add to them. */
+const replacedLists: ReadonlySet<string> = new Set(['ipFamilies']);
+
+/** In these lists, the values that the builder derives count as part of the call, such as the default selector of a spread constraint. */
+const listsWithDerivedFields: ReadonlySet<string> = new Set(['topologySpreadConstraints']);
+
+/** Writes the call's value or items into `draft` again. */
 export function repeatCall({ path, value, items }: UndoneCall, draft: object, root: MergeNode): void {
-  const place = placeAt(path, root);
-  // `.ipFamilies()` replaces its list, but lets an edit add to it.
-  if (items === undefined || place.name === 'ipFamilies') return writeAt(draft, path, canonical(value));
-  writeAt(draft, path, withItems(listOf(readAt(draft, path)), items, listOf(value), place));
+  const field = listFieldAt(path, root);
+  if (items === undefined || replacedLists.has(field.name)) return writeAt(draft, path, canonical(value));
+  writeAt(draft, path, mergeItems(listOf(readAt(draft, path)), items, listOf(value), field));
 }
 
-/** Removes those of the call's items from `draft` of which `edited` has no version. */
-export function withholdLostItems(
+/** If the edit has removed an item that the call added, removes that item from `draft` too. `edited` is the result of a trial run of the edit. */
+export function removeDroppedItems(
   { path, items = [] }: UndoneCall,
   draft: object,
   edited: object,
   root: MergeNode,
 ): void {
-  const [list, left] = [listOf(readAt(draft, path)), listOf(readAt(edited, path))];
-  const place = placeAt(path, root);
+  const [list, editedList] = [listOf(readAt(draft, path)), listOf(readAt(edited, path))];
+  const field = listFieldAt(path, root);
   for (const item of items) {
     const index = indexOfItem(list, item);
-    if (index >= 0 && indexOfKey(left, list[index], place) < 0) list.splice(index, 1);
+    if (index >= 0 && indexOfKey(editedList, list[index], field) < 0) list.splice(index, 1);
   }
 }
 
-/** `before` is the list before the edit, in which the items also have their derived values. */
-function withItems(edited: unknown[], items: readonly unknown[], before: readonly unknown[], place: Place): unknown[] {
+/** Merges the call's `items` into the `edited` list. `before` is the list before the edit, where those items have their derived fields. */
+function mergeItems(
+  edited: unknown[],
+  items: readonly unknown[],
+  before: readonly unknown[],
+  field: ListField,
+): unknown[] {
   const list = [...edited];
   for (const item of items) {
-    const derived = canonical(before[indexOfItem(before, item)] ?? item);
-    const index = indexOfKey(list, derived, place);
-    // The default selector of a spread constraint is part of its call.
-    const written = place.name === 'topologySpreadConstraints' ? derived : item;
-    if (index < 0) list.push(derived);
-    else list[index] = listsOfWholes.has(place.name) ? derived : overwritten(list[index], written, place.node?.items);
+    const complete = canonical(before[indexOfItem(before, item)] ?? item);
+    const index = indexOfKey(list, complete, field);
+    const written = listsWithDerivedFields.has(field.name) ? complete : item;
+    if (index < 0) list.push(complete);
+    else
+      list[index] = listsWithAtomicItems.has(field.name)
+        ? complete
+        : mergeFields(list[index], written, field.node?.items);
   }
-  return place.name === 'env' ? keepingReferences(list, before) : list;
+  return field.name === 'env' ? keepingReferences(list, before) : list;
 }
 
-/** `edited` with each field of `typed`, as its setter writes it: it adds to a list of objects, and replaces any other value whole. */
-function overwritten(edited: unknown, typed: unknown, node: MergeNode | undefined): unknown {
+/** Writes each field of `typed` over `edited`, as that field's setter would: a list of objects is merged, and any other value is replaced. */
+function mergeFields(edited: unknown, typed: unknown, node: MergeNode | undefined): unknown {
   if (!isObject(edited) || !isObject(typed)) return canonical(typed);
   const copy = { ...edited };
   for (const [name, value] of Object.entries(typed)) {
     if (value === undefined) continue;
     const adds = Array.isArray(value) && value.some(isObject);
-    const place = { name, node: memberOf(node, name) };
-    setField(copy, name, adds ? withItems(listOf(ownField(edited, name)), value, value, place) : canonical(value));
+    const field = { name, node: memberOf(node, name) };
+    setField(copy, name, adds ? mergeItems(listOf(ownField(edited, name)), value, value, field) : canonical(value));
   }
   return copy;
 }
 
-/** An item of a list without a key is its own key. */
-function keyOf(item: unknown, { name, node }: Place): unknown {
+/** The merge key of an item. In a list without a merge key, the whole item is the key. */
+function keyOf(item: unknown, { name, node }: ListField): unknown {
   if (node?.listMapKeys.length) return identityIn(node)(item as JsonValue);
-  const path = unlistedKeys.get(name);
+  const path = implicitKeys.get(name);
   return path === undefined ? item : readAt(item as object, path);
 }
 
-function indexOfKey(list: readonly unknown[], item: unknown, place: Place): number {
-  return list.findIndex((one) => sameJson(keyOf(one, place), keyOf(item, place)));
+function indexOfKey(list: readonly unknown[], item: unknown, field: ListField): number {
+  return list.findIndex((one) => sameJson(keyOf(one, field), keyOf(item, field)));
 }
 
+/** Finds `item` in a list whose items may have gained derived fields. An exact match wins. */
 function indexOfItem(list: readonly unknown[], item: unknown): number {
   const equal = list.findLastIndex((one) => sameJson(one, item));
   return equal >= 0 ? equal : list.findLastIndex((one) => contains(one, item));
 }
 
-function placeAt(path: readonly string[], root: MergeNode): Place {
+function listFieldAt(path: readonly string[], root: MergeNode): ListField {
   return { name: path.at(-1) ?? '', node: path.reduce<MergeNode | undefined>(memberOf, root) };
 }
 

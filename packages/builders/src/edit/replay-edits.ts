@@ -8,20 +8,20 @@ import type { Edit } from './edit.ts';
 import { readAt } from './field-path.ts';
 import { laterParts, restoreLaterValues, type UndoneCall, undoneCalls } from './later-calls.ts';
 import type { MergeNode } from './merge-node.ts';
-import { repeatCall, withholdLostItems } from './repeat-call.ts';
+import { repeatCall, removeDroppedItems } from './repeat-call.ts';
 import { hasTwoSources } from './two-sources.ts';
 
-/** What the replay needs of a builder. */
+/** The parts of a builder that the replay needs. */
 export interface Chain<T> {
   readonly edits: readonly Edit<T>[];
-  /** What all typed calls have set. */
+  /** The fields that all typed calls have set. */
   readonly typed: Partial<T>;
   /** Returns a new draft, as it is before the first edit. */
   readonly start: () => T;
   readonly mergeRoot: () => MergeNode;
 }
 
-/** Few chains have an edit that undoes a call. Only those start again, and pay for a copy of the draft before each edit. */
+/** Runs the edits in order. If one undoes a later call, which is rare, starts over on a slower path that copies the draft before each edit. */
 export function replayEdits<T extends object>(chain: Chain<T>): T {
   const repeating = (): T => chain.edits.reduce((one, edit) => runAndRepeat(edit, chain, one), chain.start());
   const contested: UndoneCall[] = [];
@@ -32,16 +32,19 @@ export function replayEdits<T extends object>(chain: Chain<T>): T {
     contested.push(...undone);
     draft = after;
   }
-  // A later edit may have chosen one of the two sources.
+  // An item with two sources needs the slow path only if no later edit has removed one of them.
   return contested.some(({ path }) => hasTwoSources(readAt(draft, path))) ? repeating() : draft;
 }
 
-/** A first run shows which items the edit loses. The second runs without them, so that it leaves no changed copy of them behind. */
+/**
+ * Runs the edit, and then reapplies the later calls that it has undone. A trial run finds the list items that the edit drops. The real run
+ * does not see those items, so an edit that renames or moves one leaves no duplicate behind.
+ */
 function runAndRepeat<T extends object>(edit: Edit<T>, { typed, mergeRoot }: Chain<T>, draft: T): T {
   const trial = outcomeOf(edit, typed, canonical(draft));
   if (trial.undone.length === 0) return trial.after;
   const before = laterParts(edit.fields, typed, draft);
-  for (const call of trial.undone) withholdLostItems(call, draft, trial.after, mergeRoot());
+  for (const call of trial.undone) removeDroppedItems(call, draft, trial.after, mergeRoot());
   const { after, undone } = outcomeOf(edit, typed, draft, before);
   for (const call of undone) repeatCall(call, after, mergeRoot());
   return after;

@@ -1,11 +1,11 @@
-/** A merge can leave a variable or a volume with two sources, or a probe with two actions. The API server rejects each. */
+/** A merge can leave an environment variable or a volume with two sources, or a probe with two handlers. The API server rejects those. */
 import { isObject } from '../is-object.ts';
 import { definitionOf } from '../schema/definitions.ts';
 
 const variableSources = ['configMapKeyRef', 'fieldRef', 'resourceFieldRef', 'secretKeyRef'];
 const actions = ['exec', 'grpc', 'httpGet', 'tcpSocket'];
 
-/** Whether `value` or a part of it has two sources. */
+/** Whether `value`, or anything nested in it, sets two mutually exclusive fields. */
 export function hasTwoSources(value: unknown): boolean {
   if (Array.isArray(value)) return value.some(hasTwoSources);
   if (!isObject(value)) return false;

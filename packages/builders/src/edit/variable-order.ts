@@ -1,6 +1,6 @@
 /**
- * Kubernetes expands `$(NAME)` only if NAME precedes the variable. A forward reference may still be meant: it gets the value of
- * `envFrom`. So a variable moves only where a merge has broken its reference.
+ * Kubernetes expands `$(NAME)` in an environment variable only if NAME is defined earlier in the list. A forward reference can be
+ * intentional, because it resolves to a value from `envFrom`. So a variable is moved only if a merge has broken its reference.
  */
 import type { V1EnvVar } from '../gen/core/v1.ts';
 import { isObject } from '../is-object.ts';
@@ -10,7 +10,7 @@ import { readAt } from './field-path.ts';
 
 type Name = unknown;
 
-/** `list` in an order that resolves each reference which the order of `former` resolves. */
+/** Reorders `list` so that each reference that resolved in `former` still resolves. */
 export function keepingReferences<V>(list: V[], former: readonly unknown[]): V[] {
   return list.reduceRight((ordered, variable) => {
     const name = nameOf(variable);
@@ -19,7 +19,7 @@ export function keepingReferences<V>(list: V[], former: readonly unknown[]): V[]
   }, list);
 }
 
-/** `list`, in which each variable of a call follows those that an earlier `.merge()` has named. `typed` has the variables of all calls. */
+/** Moves a typed call's variable after the variables that it references, if an earlier `.merge()` has set them. `typed` has the variables of all calls. */
 export function behindMergedVariables<T extends { env?: V1EnvVar[] }>(
   list: V1EnvVar[],
   typed: readonly V1EnvVar[],
@@ -40,7 +40,7 @@ export function behindMergedVariables<T extends { env?: V1EnvVar[] }>(
   return ordered;
 }
 
-/** Moves `name` directly behind `used`, with the variables that depend on it. Variables that refer to each other stay. */
+/** Moves the variable `name`, and those that depend on it, directly after `used`. A reference cycle is left unchanged. */
 function movedBehind<V>(list: V[], name: Name, used: string): V[] {
   if (!precedes(list, name, used)) return list;
   const end = indexOf(list, used) + 1;

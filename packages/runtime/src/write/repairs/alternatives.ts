@@ -1,6 +1,8 @@
 /**
- * The fields of a built-in object that can never be valid beside a manifest: another source of a variable or a volume, another action of a
- * probe or a hook, and another port of the same name. Pure.
+ * Finds the stored fields that are mutually exclusive with a manifest's own, here called alternatives. They are another source of an
+ * environment variable or a volume, another handler of a probe or a lifecycle hook, and another port with the same name. Pure.
+ *
+ * A schema path is a dotted path without list indexes, such as `spec.template.spec.containers.env`.
  */
 import { isObject } from '@k8sop/builders/internal';
 import {
@@ -13,10 +15,10 @@ import {
 import { type FieldSet, foreignEntries } from '../field-set.ts';
 import type { Write } from '../merged-content.ts';
 
-/** Names of nodes in a field set. */
+/** A path in a `fieldsV1` set, such as `['f:spec', 'f:ports']`. */
 export type FieldPath = readonly string[];
 
-/** A field in the entry of another manager. */
+/** A field that another manager owns, with that manager's `managedFields` entry. */
 export interface ForeignField {
   readonly entry: ManagedFieldsEntry;
   readonly path: FieldPath;
@@ -25,31 +27,37 @@ export interface ForeignField {
 
 const probes = ['livenessProbe', 'readinessProbe', 'startupProbe'];
 const hooks = ['postStart', 'preStop'];
-const holdersOfActions = [...probes, ...hooks];
-const actions = ['exec', 'httpGet', 'tcpSocket', 'grpc', 'sleep'];
-const places = ['env', 'volumes', 'ports', ...holdersOfActions];
-const placesInContainer = ['env', 'ports', ...probes, ...hooks.map((hook) => `lifecycle.${hook}`)];
+const handlerFields = [...probes, ...hooks];
+const handlers = ['exec', 'httpGet', 'tcpSocket', 'grpc', 'sleep'];
+/** The fields in which alternatives can occur. */
+const exclusiveFields = ['env', 'volumes', 'ports', ...handlerFields];
+const exclusivePathsInContainer = ['env', 'ports', ...probes, ...hooks.map((hook) => `lifecycle.${hook}`)];
 
-export const placesInPodSpec: readonly string[] = [
+/** The schema paths in a pod spec at which alternatives can occur. */
+export const exclusivePathsInPodSpec: readonly string[] = [
   'volumes',
-  ...['containers', 'initContainers'].flatMap((list) => placesInContainer.map((place) => `${list}.${place}`)),
+  ...['containers', 'initContainers'].flatMap((list) => exclusivePathsInContainer.map((path) => `${list}.${path}`)),
 ];
 
 /**
- * The list, probe or hook that holds the `field` of a 422, such as `spec.ports` for `spec.ports[1].name`. The 422 often names our own
- * field, and its indexes are those of the merged object, so it gives only the place.
+ * The schema path of the list, probe or hook that contains the `field` of a 422, such as `spec.ports` for `spec.ports[1].name`. The error
+ * cannot identify the alternative itself: it often names our own field, and its indexes refer to the merged object.
  */
-export function placeOf(field: string): string | undefined {
+export function exclusivePathOf(field: string): string | undefined {
   const path = field
     .replaceAll(/\[[^\]]*\]/g, '')
     .split('.')
     .slice(0, -1);
-  return places.includes(path.at(-1) ?? '') ? path.join('.') : undefined;
+  return exclusiveFields.includes(path.at(-1) ?? '') ? path.join('.') : undefined;
 }
 
-/** The alternatives to the manifest that other managers own at these places of `live`. */
-export function foreignAlternatives(write: Write, live: KubeObject, at: readonly string[]): readonly ForeignField[] {
-  const paths = at.flatMap((place) => alternativesAt(place.split('.'), asJson(write.desired), asJson(live)));
+/** Finds the alternatives in `live` that other managers own, at the given schema paths. */
+export function foreignAlternatives(
+  write: Write,
+  live: KubeObject,
+  schemaPaths: readonly string[],
+): readonly ForeignField[] {
+  const paths = schemaPaths.flatMap((path) => alternativesAt(path.split('.'), asJson(write.desired), asJson(live)));
   if (paths.length === 0) return [];
   return foreignEntries(live, write).flatMap((entry) =>
     paths.flatMap((path) => {
@@ -59,7 +67,7 @@ export function foreignAlternatives(write: Write, live: KubeObject, at: readonly
   );
 }
 
-/** What `live` has at a place that cannot exist beside what `desired` has there. */
+/** Walks a schema path through both objects, and returns the fields of `live` that cannot coexist with those of `desired`. */
 function alternativesAt(
   [name = '', ...rest]: readonly string[],
   desired: JsonObject,
@@ -69,35 +77,35 @@ function alternativesAt(
   const below = (one: JsonValue | undefined, other: JsonValue | undefined): readonly FieldPath[] => {
     if (!isObject(one) || !isObject(other)) return [];
     const pair = [one as JsonObject, other as JsonObject] as const;
-    return rest.length > 0 ? alternativesAt(rest, ...pair) : otherMembers(name, ...pair);
+    return rest.length > 0 ? alternativesAt(rest, ...pair) : otherUnionMembers(name, ...pair);
   };
   if (!Array.isArray(ours) || !Array.isArray(theirs)) return below(ours, theirs).map((path) => [`f:${name}`, ...path]);
   const [items, others] = [ours as JsonObject[], theirs as JsonObject[]];
   if (name === 'ports') return otherPorts(items, others).map((key) => ['f:ports', key]);
   return items.flatMap((item) => {
-    const namesake = others.find((other) => other['name'] === item['name']);
-    return below(item, namesake).map((path) => [`f:${name}`, `k:${JSON.stringify({ name: item['name'] })}`, ...path]);
+    const sameName = others.find((other) => other['name'] === item['name']);
+    return below(item, sameName).map((path) => [`f:${name}`, `k:${JSON.stringify({ name: item['name'] })}`, ...path]);
   });
 }
 
-/** Of a union in which the manifest has chosen exactly one member. */
-function otherMembers(place: string, ours: JsonObject, theirs: JsonObject): readonly FieldPath[] {
+/** If the manifest sets exactly one member of a union, such as one source of a volume, returns the other members that the live object sets. */
+function otherUnionMembers(union: string, ours: JsonObject, theirs: JsonObject): readonly FieldPath[] {
   const isMember = (name: string): boolean =>
-    holdersOfActions.includes(place) ? actions.includes(name) : name !== 'name';
+    handlerFields.includes(union) ? handlers.includes(name) : name !== 'name';
   const [chosen, ...more] = Object.keys(ours).filter((name) => isMember(name) && Boolean(ours[name]));
   if (chosen === undefined || more.length > 0) return [];
   const others = Object.keys(theirs).flatMap((name) => (isMember(name) && name !== chosen ? [[`f:${name}`]] : []));
   return chosen === 'valueFrom' ? [...others, ...alternativesAt([chosen], ours, theirs)] : others;
 }
 
-/** The keys of the ports that have the name of one of ours, and another number or protocol. */
+/** Returns the keys of the live ports that share a name with one of ours, but have another number or protocol. */
 function otherPorts(ours: readonly JsonObject[], theirs: readonly JsonObject[]): readonly string[] {
   const moved = theirs.filter((other) => {
-    const namesakes = ours.filter((one) => portName(one) !== undefined && portName(one) === portName(other));
-    return namesakes.length > 0 && !namesakes.some((one) => portKey(one) === portKey(other));
+    const sameName = ours.filter((one) => portName(one) !== undefined && portName(one) === portName(other));
+    return sameName.length > 0 && !sameName.some((one) => portKey(one) === portKey(other));
   });
   const keys = moved.map(portKey);
-  // A port that has moved to the key of another of ours would be merged with that one, and give it its `targetPort`.
+  // If such a port now has the number of another of our ports, the apply would merge the two and keep the wrong `targetPort`.
   return ours.some((one) => keys.includes(portKey(one))) ? [] : keys;
 }
 
@@ -105,7 +113,7 @@ function portKey({ port, containerPort, protocol = 'TCP' }: JsonObject): string 
   return `k:${JSON.stringify({ containerPort, port, protocol })}`;
 }
 
-/** A container may have several ports without a name, and a Service only one. */
+/** The name that must be unique. A container may have several unnamed ports, but a Service only one, so its missing name counts as `''`. */
 function portName({ name, port }: JsonObject): JsonValue | undefined {
   return name || (port === undefined ? undefined : '');
 }

@@ -1,4 +1,4 @@
-/** An apply removes only fields that its manager owns. So a repair first moves a field into our entry of `managedFields`. */
+/** An apply removes only fields that its manager owns. To remove any other field, a repair first moves it into our `managedFields` entry. */
 import { isDenied, isServerStatus } from '../../client/status-error.ts';
 import type { KubeObject, ManagedFieldsEntry } from '../../object/kube-object.ts';
 import { keyOf } from '../../object/object-key.ts';
@@ -14,7 +14,7 @@ import {
 } from '../attempt.ts';
 import { maxAttempts, readIfPermitted } from '../same-object.ts';
 
-/** The rejected object with all its entries, which a cache lacks. Undefined if it cannot be repaired. */
+/** Reads the object with its complete `managedFields`, which the cache trims. Returns undefined if it is unreadable or replaced, or no attempt is left. */
 export async function readRejected<T extends KubeObject>(
   { client, request, attempt }: Tried<T>,
   uses: number,
@@ -26,8 +26,8 @@ export async function readRejected<T extends KubeObject>(
 }
 
 /**
- * Writes `managedFields` into `live`, and proposes the next attempt. That has `hasChanged` if the entries were written, and starts over
- * otherwise. Throws an error that may not recur, such as a 503, because the 422 of the apply would count as permanent.
+ * Patches the `managedFields` of `live`, and returns the next attempt. That attempt has `hasChanged` if the patch succeeded; after a 409,
+ * it starts over. A transient error such as a 503 is rethrown, because otherwise the caller would see the apply's 422 and treat it as permanent.
  */
 export async function takeFields<T extends KubeObject>(
   { client, request, attempt }: Tried<T>,
@@ -45,7 +45,7 @@ export async function takeFields<T extends KubeObject>(
     assertAttemptsLeft(request, uses);
     return { attempt: attemptOn(request, asRead(live), attempt.lock) };
   }
-  // The last retry after an outdated read has only the UID as its precondition, and no further retry would follow.
+  // The last retry of `outdated-read.ts` has only the UID as its precondition. Keep it, because another 409 would not be retried.
   const isLastRetry = attempt.lock !== undefined && attempt.lock.resourceVersion === undefined;
   return {
     attempt: attemptOn(request, asRead(written), isLastRetry ? attempt.lock : lockOn(written)),
