@@ -26,6 +26,7 @@ jobs:
           - lab -- sim runtime --kinds --runs 2000
           - lab -- sim writes --runs 500
           - lab -- sim writes --mutators --runs 500
+          - lab -- sim history --real --seed $K8SOP_TEST_SEED
           - lab -- sim admission --runs 2000
           - lab -- sim versions --runs 2000
           - lab -- sim deploy --runs 1000
