@@ -34,6 +34,7 @@ const accepted: Readonly<Record<string, RegExp>> = {
     /^(\w+AdmissionPolicy(Binding)? restart writes:|LimitRange restart writes: .*"Container"|Pod restart writes: .*tolerations)/,
 
   // This release starts on the objects of an earlier one.
+  'an edit that has failed under the earlier release may keep failing': / upgrade still fails: /,
   'an upgrade corrects an object that differs from a fresh one': / upgrade corrects the object and changes: /,
 };
 

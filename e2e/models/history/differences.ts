@@ -14,9 +14,9 @@ export function differences(actual: Thing, expected: Thing): readonly string[] {
   return compare(comparable(actual), comparable(expected), []);
 }
 
-function comparable({ metadata, status: _, ...content }: Thing): unknown {
+function comparable({ metadata, ...content }: Thing): unknown {
   const { name, uid, labels = {}, annotations = {} } = metadata;
-  const text = JSON.stringify({ ...content, metadata: { labels, annotations } });
+  const text = JSON.stringify({ ...content, status: undefined, metadata: { labels, annotations } });
   return JSON.parse(text.replaceAll(name, 'NAME').replaceAll(uid, 'UID'), (key, value: unknown) => {
     if (ignoredKeys.includes(key)) return undefined;
     const isAddress = typeof value === 'string' && /^10(\.\d+){3}$/.test(value);

@@ -7,15 +7,16 @@ import { drawPair } from './pairs.ts';
 import { testRulePairs } from './rule-tests.ts';
 import { subjects } from './subjects.ts';
 
+const kinds = Object.values(builders).flatMap((value) =>
+  typeof value === 'function' && 'plural' in value ? [value.kind] : [],
+);
+
 testRulePairs(async (resources) => {
   const api = resources.use(await TestCluster.start({ controllers: 'none' }));
   return { api, kubeconfig: api.kubeconfig };
 });
 
 it('has manifests of each kind that has a builder', () => {
-  const kinds = Object.values(builders).flatMap((value) =>
-    typeof value === 'function' && 'plural' in value ? [value.kind] : [],
-  );
   expect(Object.keys(subjects).toSorted()).toEqual(kinds.toSorted());
 });
 
@@ -24,6 +25,8 @@ it('a child depends only on its last manifest, for the pairs of the first 200 se
 }, async () => {
   await using model = await openHistoryModel();
   const violations = await model.runCohort(Array.from({ length: 200 }, (_, index) => drawPair(index + 1)));
-  expect(violations.flatMap((violation, index) => (violation ? [{ seed: index + 1, ...violation }] : []))).toEqual([]);
+  expect(
+    violations.map((violation, index) => ({ seed: index + 1, violation })).filter(({ violation }) => violation),
+  ).toEqual([]);
   expect(model.summary().outcomes['no finding']).toBeGreaterThan(100);
 });

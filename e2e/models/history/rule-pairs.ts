@@ -16,7 +16,8 @@ export const rulePairs: readonly (readonly [behaviour: string, pair: Pair, findi
   ['changes a service account', pair('DaemonSet', `${pod}.serviceAccountName`, 'one', 'two')],
   [
     'changes an account in the deprecated field',
-    pair('CronJob', `spec.jobTemplate.${pod}.serviceAccount`, 'one', 'two'), [/restart writes/],
+    pair('CronJob', `spec.jobTemplate.${pod}.serviceAccount`, 'one', 'two'),
+    [/restart writes/],
   ],
   [
     "rejects another account in a Job's deprecated field",

@@ -5,11 +5,12 @@
 import * as current from '@k8sop/operator';
 import type { Thing } from '../../../packages/tools/apiserver/test/harness/api-client.ts';
 import { builderClassOf } from '../values/subjects.ts';
+import { reasonFor } from './accepted.ts';
 import { type Apply, type Child, Cohort, type Release, type Server } from './cohort.ts';
 import { differences } from './differences.ts';
 import { describeChanges, type Pair } from './pairs.ts';
 
-/** A pair is `invalid` if the API server rejects one of its manifests for a new object. */
+/** A pair is `invalid` if the API server, or the previous release, rejects one of its manifests for a new object. */
 export type Outcome = readonly string[] | 'invalid' | 'not served';
 
 interface Trial {
@@ -50,23 +51,34 @@ export function runUpgrade(server: Server, pairs: readonly Pair[], previous: Rel
     const edits = await editAll(cohort, trials, previous);
     return cohort.run(current, (apply) =>
       Promise.all(
-        trials.map(async ({ edited, fresh }, at) => {
+        trials.map(async (trial, at) => {
           const findings = edits[at] ?? [];
-          if (typeof findings === 'string' || !wasCreated(findings)) return findings;
-          const ofFresh = await reapply(cohort, fresh, apply);
-          const ofEdited = await reapply(cohort, edited, apply);
-          const wasWrong = findings.length > 0;
-          const isRight = (await compare(cohort, edited, fresh)).length === 0;
-          const isRejectedAgain = (line: string): boolean => wasWrong && line.startsWith('fails');
-          const step = wasWrong && isRight ? 'upgrade corrects the object and' : 'upgrade';
-          return [
-            ...ofFresh.map((line) => `upgrade ${line}`),
-            ...ofEdited.map((line) => `${isRejectedAgain(line) ? 'edit' : step} ${line}`),
-          ];
+          if (typeof findings === 'string') return findings;
+          return wasCreated(findings) ? await upgrade(cohort, trial, findings, apply) : 'invalid';
         }),
       ),
     );
   });
+}
+
+/** `earlier` has the findings of the previous release's edit. */
+async function upgrade(
+  cohort: Cohort,
+  { pair, edited, fresh }: Trial,
+  earlier: readonly string[],
+  apply: Apply,
+): Promise<Outcome> {
+  const isAccepted = (line: string): boolean => reasonFor(`${pair.kind} ${line}`) !== undefined;
+  const ofFresh = await reapply(cohort, fresh, apply);
+  const ofEdited = await reapply(cohort, edited, apply);
+  const wasWrong = !earlier.every(isAccepted);
+  const isRight = (await compare(cohort, edited, fresh)).every((line) => isAccepted(`edit: ${line}`));
+  const stepOf = (line: string): string => {
+    if (!line.startsWith('fails')) return wasWrong && isRight ? 'upgrade corrects the object and' : 'upgrade';
+    if (earlier.some((finding) => finding.startsWith('edit fails'))) return 'upgrade still';
+    return wasWrong ? 'edit' : 'upgrade';
+  };
+  return [...ofFresh.map((line) => `upgrade ${line}`), ...ofEdited.map((line) => `${stepOf(line)} ${line}`)];
 }
 
 async function withTrials(server: Server, pairs: readonly Pair[], play: Play): Promise<readonly Outcome[]> {

@@ -43,8 +43,10 @@ describe('a service account', { timeout: 60_000 }, () => {
     const operator = applying(job, { onImmutable: 'replace' }).owns({ kind: Job, deletable: true });
     await using t = await testOperator(operator, options);
     await after(t, site('powerful'));
+    const { uid } = (await t.until(Job, 'run')).metadata;
     await after(t, site());
-    await t.until(Job, 'run', ({ spec }) => spec?.template.spec?.serviceAccountName === undefined);
+    const { spec } = await t.until(Job, 'run', ({ metadata }) => metadata.uid !== uid);
+    expect(spec?.template.spec).not.toHaveProperty('serviceAccountName');
   });
 });
 
@@ -67,8 +69,10 @@ describe('a Service that drops clusterIP: None', { timeout: 60_000 }, () => {
     const operator = applying(service, { onImmutable: 'replace' }).owns({ kind: Service, deletable: true });
     await using t = await testOperator(operator, options);
     await after(t, site('None'));
+    const { uid } = (await t.until(Service, 'db')).metadata;
     await after(t, site());
-    await t.until(Service, 'db', ({ spec }) => spec?.clusterIP !== 'None');
+    const { spec } = await t.until(Service, 'db', ({ metadata }) => metadata.uid !== uid);
+    expect(spec?.clusterIP).toMatch(/^\d/);
   });
 
   it('stays as it is if another manager has set the address too, also after a restart', async () => {

@@ -253,28 +253,32 @@ it('does not compare a change that comes after the operator has deleted its obje
 }, 120_000);
 
 describe('values that no field manager owns', { timeout: 60_000 }, () => {
+  const web = (backup: boolean) =>
+    new Deployment('db')
+      .namespace('default')
+      .container(container())
+      .serviceAccount(backup ? 'backup' : undefined);
+  const policy = (backup: boolean) =>
+    NetworkPolicy.manifest('db', {
+      spec: { podSelector: {}, ...(!backup && { egress: [{ ports: [{ port: 53 }] }] }) },
+    });
+  const passed = { fieldsWithoutEffect: [], changesNotCompared: [] };
+
   it('finds a service account that stays after a plain apply has dropped it', async () => {
-    const operator = databases(async (ctx, { backup }) => {
-      const web = new Deployment('db').namespace('default').container(container());
-      const manifest = web.serviceAccount(backup ? 'backup' : undefined).toJSON();
-      await ctx.client.apply(Deployment, manifest, { fieldManager: 'plain', signal: ctx.signal });
-    }).uses(Deployment, ['create', 'patch']);
+    const operator = databases((ctx, { backup }) =>
+      ctx.client.apply(Deployment, web(backup).toJSON(), { fieldManager: 'plain', signal: ctx.signal }),
+    ).uses(Deployment, ['create', 'patch']);
     await expect(check(operator, 'spec.backup')).rejects.toThrow(/serviceAccountName.*"backup"/);
   });
 
   it('passes a service account that ctx.apply drops', async () => {
-    const operator = databases((ctx, { backup }) =>
-      ctx.apply(new Deployment('db').container(container()).serviceAccount(backup ? 'backup' : undefined)),
-    ).owns(Deployment);
-    expect(await check(operator, 'spec.backup')).toMatchObject({ fieldsWithoutEffect: [], changesNotCompared: [] });
+    const operator = databases((ctx, { backup }) => ctx.apply(web(backup))).owns(Deployment);
+    expect(await check(operator, 'spec.backup')).toMatchObject(passed);
   });
 
   it('passes the first egress rule of a NetworkPolicy without policyTypes', async () => {
-    const operator = databases((ctx, { backup }) => {
-      const egress = backup ? {} : { egress: [{ ports: [{ port: 53 }] }] };
-      return ctx.apply(NetworkPolicy.manifest('db', { spec: { podSelector: {}, ...egress } }));
-    }).owns(NetworkPolicy);
-    expect(await check(operator, 'spec.backup')).toMatchObject({ fieldsWithoutEffect: [], changesNotCompared: [] });
+    const operator = databases((ctx, { backup }) => ctx.apply(policy(backup))).owns(NetworkPolicy);
+    expect(await check(operator, 'spec.backup')).toMatchObject(passed);
   });
 });
 
