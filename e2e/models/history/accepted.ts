@@ -3,6 +3,7 @@ const accepted: Readonly<Record<string, RegExp>> = {
   // An edit fails.
   'a change of an immutable field fails, and onImmutable can replace the child':
     / edit fails: .*(immutable|may not change|updates to .* are forbidden|pod updates may not|may not be changed|existing toleration|activeDeadlineSeconds: Invalid)/s,
+  'a Secret without data would erase its values, so ctx.apply rejects it': /^Secret edit fails: .* would erase /,
 
   // An edit ends differently from a fresh apply.
   'a workload keeps its size, so that an autoscaler can take over': / edit: spec\.replicas is 3 instead of 1$/,
