@@ -1,47 +1,11 @@
 /** Managers that find their peers through DNS, and their API server through the environment. Each pod has a loopback address. */
-import { Resolver } from 'node:dns/promises';
 import { join } from 'node:path';
-import { RaftConfig, RaftNodeManager } from '@k8sop/leader-election';
 import { backupDataDirectory, restoreDataDirectory } from '@k8sop/raft-level';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { NodeGroup } from './node-group.ts';
+import { addressOf, resolvePodNames, startPod } from './pods.ts';
 
-const addressOf = (ordinal: number): string => `127.0.0.${10 + ordinal}`;
-
-beforeEach(() => {
-  const notFound = Object.assign(new Error('no such name'), { code: 'ENOTFOUND' });
-  vi.spyOn(Resolver.prototype, 'resolveSrv').mockRejectedValue(notFound);
-  vi.spyOn(Resolver.prototype, 'resolve6').mockRejectedValue(notFound);
-  vi.spyOn(Resolver.prototype, 'resolve4').mockImplementation(async (name) =>
-    [...name.matchAll(/^group-(\d+)\./g)].map(([, ordinal]) => addressOf(Number(ordinal))),
-  );
-});
-
-afterEach(() => {
-  vi.restoreAllMocks();
-  vi.unstubAllEnvs();
-});
-
-async function startPod(
-  group: NodeGroup,
-  ordinal: number,
-  directory = group.dataDir(ordinal),
-  host = addressOf(ordinal),
-): Promise<void> {
-  vi.stubEnv('KUBECONFIG', group.kube.kubeconfig);
-  vi.stubEnv('POD_NAME', `group-${ordinal}`);
-  const config = new RaftConfig('group')
-    .nodeId(RaftNodeManager.nodeIdFromHostname())
-    .serviceName('group-raft')
-    .namespace('default');
-  const { port } = group.config(0).settings();
-  const node = RaftNodeManager.withLevel(config.host(host).port(port).electionTimeout('500ms'), directory, {
-    onProblem: (message) => group.problems.push(message),
-  });
-  group.nodes.set(ordinal, node);
-  await node.start();
-  await node.bootstrapOrJoin();
-}
+beforeEach(resolvePodNames);
 
 describe('a manager with DNS discovery and the default client', { timeout: 120_000 }, () => {
   it('still writes after its StatefulSet is scaled from three to one', async () => {
