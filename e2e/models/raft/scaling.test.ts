@@ -3,7 +3,7 @@
  * ConfigMap has no pending voters, and restarts one smallest majority alone.
  */
 import { describe, expect, it } from 'vitest';
-import { MembershipLoop } from '../../../packages/internal/leader-election/src/raft/raft-thread/membership-loop.ts';
+import { MembershipLoop } from '../../../packages/internal/leader-election/src/raft/node/membership-loop.ts';
 import { DiskWorld } from '../../../packages/raft-core/test/driver/disk-world.ts';
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);

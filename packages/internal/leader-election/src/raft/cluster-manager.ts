@@ -3,7 +3,7 @@
  * removal or with the wanted replicas, never because a member is unreachable.
  */
 import { nodeIdOf, ordinalOf, RaftError, type RaftStatus } from '@k8sop/raft-core';
-import type { RaftNode } from './raft-thread/raft-node.ts';
+import type { RaftNode } from './node/raft-node.ts';
 
 /** A member of a Raft cluster. */
 export interface ClusterMember {
@@ -14,8 +14,6 @@ export interface ClusterMember {
 }
 
 type ManagedNode = Pick<RaftNode, 'driver' | 'setReplicas' | 'changeMembership' | 'leave'>;
-
-const leaveLimitMs = 10_000;
 
 /** Lists and changes the members of the Raft cluster of a `RaftNodeManager`. */
 export class ClusterManager {
@@ -66,7 +64,7 @@ export class ClusterManager {
    */
   async leave({ signal = new AbortController().signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     this.#onLeave();
-    await this.#node.leave(leaveLimitMs, signal);
+    await this.#node.leave(signal);
   }
 
   /**

@@ -2,8 +2,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LeadershipGate, ReplicatedState } from '@k8sop/runtime';
 import type { Election } from '../election.ts';
-import { ReplicatedMap } from './main-thread/replicated-map.ts';
-import { KvStateMachine } from './raft-thread/kv-state-machine.ts';
+import { ReplicatedMap } from './operator/replicated-map.ts';
+import { KvStateMachine } from './node/kv-state-machine.ts';
 
 /** Raft's state machine in memory. It commits each command without a log, and can outlive the operators that use it. */
 export class LocalRaft {

@@ -10,8 +10,8 @@ import type { Duration } from '@k8sop/runtime';
 import { parseDuration } from '@k8sop/runtime/internal';
 import type { CertificateSource, Election, ElectionNeeds, ElectionPorts, OpenElection } from '../election.ts';
 import { readRaftEnvironment } from '../env.ts';
-import { assertSettings } from './main-thread/assert-settings.ts';
-import type { RaftSettings } from './protocol/raft-settings.ts';
+import { assertSettings } from './settings/assert-settings.ts';
+import type { RaftSettings } from './settings/raft-settings.ts';
 
 const defaultPort = 8080;
 
@@ -288,10 +288,10 @@ export class RaftConfig implements Election {
     const settings = this.settings();
     const { tlsSecret: secretName } = readRaftEnvironment();
     if (secretName === undefined || settings.tls.mode === 'disabled') {
-      const { openRaftElection } = await import('./main-thread/raft-election.ts');
+      const { openRaftElection } = await import('./operator/raft-election.ts');
       return await openRaftElection(settings, ports);
     }
-    const { openWithManagedCertificates } = await import('./main-thread/managed-certificates.ts');
+    const { openWithManagedCertificates } = await import('./operator/managed-certificates.ts');
     return await openWithManagedCertificates(settings, { secretName, files: settings.tls.files }, ports);
   }
 

@@ -12,22 +12,16 @@ import { restoreAdvice } from './bootstrap/recovery-advice.ts';
 import { ClusterManager } from './cluster-manager.ts';
 import { readClusterEnvironment, readRaftEnvironment } from '../env.ts';
 import { LeaseGate } from '../lease-gate.ts';
-import { Departure } from './main-thread/departure.ts';
-import { KubernetesMembership } from './main-thread/kubernetes-membership.ts';
-import {
-  ignoredExpect,
-  managerWarnings,
-  quarantineMessage,
-  type StartupWarning,
-} from './main-thread/startup-warnings.ts';
+import { KubernetesMembership } from './kubernetes/kubernetes-membership.ts';
+import { ignoredExpect, managerWarnings, quarantineMessage, type StartupWarning } from './settings/startup-warnings.ts';
 import { enterAmongPeers, lostMajorityAdvice, rejoinIfRemoved } from './manager/among-peers.ts';
 import { LifecycleReports } from './manager/lifecycle-reports.ts';
-import { localNode } from './manager/local-node.ts';
 import { Readmission } from './manager/readmission.ts';
 import { ReplicaSource } from './manager/replica-source.ts';
 import { warn } from './manager/warn.ts';
-import type { RaftNode } from './raft-thread/raft-node.ts';
-import type { RaftSettings } from './protocol/raft-settings.ts';
+import { localNode } from './node/local-node.ts';
+import type { RaftNode } from './node/raft-node.ts';
+import type { RaftSettings } from './settings/raft-settings.ts';
 import { LeaderElection } from '../leader-election.ts';
 import type { RaftConfig } from './raft-config.ts';
 
@@ -83,7 +77,6 @@ export class RaftNodeManager implements AsyncDisposable {
   #node: RaftNode | undefined;
   #background: Promise<void> = Promise.resolve();
   #opening: Promise<RaftNode> | undefined;
-  #hasFailed = false;
   #lease = { term: 0, validUntilMs: 0 };
 
   private constructor(configured: RaftSettings, dataDir: string | undefined, options: RaftNodeOptions) {
@@ -211,7 +204,7 @@ export class RaftNodeManager implements AsyncDisposable {
           this.#readmission.follow(replicas.admitted);
         },
         changeMembership: (change) => node.changeMembership(change),
-        leave: (limitMs, signal) => node.leave(limitMs, signal),
+        leave: (signal) => node.leave(signal),
       },
       () => this.#leaving.abort(new RaftError('RAFT_STOPPED', 'the node leaves')),
     );
@@ -227,11 +220,10 @@ export class RaftNodeManager implements AsyncDisposable {
     await this.#opening?.catch(() => {}); // `start` gets the error
     await using _client = this.#defaultClient;
     await using node = this.#node; // closed whatever happens before
-    const departure = this.#hasFailed || node?.status() === undefined ? undefined : this.#departureOf(node);
-    await departure?.begin('ends');
+    const departing = node && localNode(node, this.#settings, this.#closed.signal);
+    await departing?.beginDeparture(this.#settings.dataDir === undefined ? 'memory' : 'disk', 'ends');
     await this.election[Symbol.asyncDispose]().catch(() => {}); // the node's failure, which has been reported
-    await departure?.transferAgain();
-    await departure?.leave();
+    await departing?.finishDeparture();
     this.#closed.abort(this.#stop.signal.reason);
     await this.#background;
   }
@@ -246,7 +238,7 @@ export class RaftNodeManager implements AsyncDisposable {
   }
 
   async #open(): Promise<RaftNode> {
-    const { RaftNode } = await import('./raft-thread/raft-node.ts'); // loads gRPC and LevelDB, which only a process that runs a node needs
+    const { RaftNode } = await import('./node/raft-node.ts'); // loads gRPC and LevelDB, which only a process that runs a node needs
     return await RaftNode.open(this.#settings, {
       stateMachine: this.#options.stateMachine ?? noState,
       leadership: {
@@ -263,7 +255,8 @@ export class RaftNodeManager implements AsyncDisposable {
       },
       failed: (error) => this.#failed(error),
       record: async (change) => await this.#membership?.recordVoters(change, this.#closed.signal),
-      stopping: this.#stop.signal,
+      readWanted: async () =>
+        this.#replicas.isStatefulSet ? await this.#membership?.readWanted(this.#closed.signal) : undefined,
     });
   }
 
@@ -273,7 +266,6 @@ export class RaftNodeManager implements AsyncDisposable {
   }
 
   #failed(error: Error): void {
-    this.#hasFailed = true;
     this.#leaving.abort(error);
     this.#gate.fail(error);
     if (this.#options.onFailure) this.#options.onFailure(error);
@@ -359,18 +351,6 @@ export class RaftNodeManager implements AsyncDisposable {
         this.#problem(`the node can no longer participate in the cluster: ${redactedMessageOf(error)}`);
     });
     this.#background = this.#background.then(() => reported);
-  }
-
-  #departureOf(node: RaftNode): Departure {
-    const { signal } = this.#closed;
-    return new Departure({
-      node: localNode(node, this.#settings, signal),
-      isInMemory: this.#settings.dataDir === undefined,
-      canHoldState: true,
-      isScaledAway: async () => this.#replicas.isStatefulSet && (await this.#membership?.isScaledAway()) === true,
-      clock: systemClock,
-      signal,
-    });
   }
 }
 

@@ -9,7 +9,7 @@ import { beginningOf, decideBeginning, bootstrapRecord } from '../../src/raft/bo
 import { MembershipConfigMap } from '../../src/raft/bootstrap/membership-config-map.ts';
 import type { OpenedStorage } from '../../src/raft/protocol/participating-node.ts';
 import { encodeCommand } from '../../src/raft/protocol/kv-command.ts';
-import { KvStateMachine } from '../../src/raft/raft-thread/kv-state-machine.ts';
+import { KvStateMachine } from '../../src/raft/node/kv-state-machine.ts';
 import { NodeGroup } from './node-group.ts';
 import { TestCluster } from '../../../../tools/apiserver/test/harness/test-cluster.ts';
 

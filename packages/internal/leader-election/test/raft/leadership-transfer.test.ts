@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { RaftConfig } from '@k8sop/leader-election';
 import { configurationOf } from '@k8sop/raft-core';
 import { describe, expect, it, vi } from 'vitest';
-import { KvStateMachine } from '../../src/raft/raft-thread/kv-state-machine.ts';
-import { RaftNode, type RaftNodePorts } from '../../src/raft/raft-thread/raft-node.ts';
+import { KvStateMachine } from '../../src/raft/node/kv-state-machine.ts';
+import { RaftNode, type RaftNodePorts } from '../../src/raft/node/raft-node.ts';
 import { freePorts } from '../../../../raft-grpc/test/free-ports.ts';
 
 const bounds = { timeout: 20_000, interval: 5 };
@@ -76,10 +76,8 @@ describe('a leadership transfer', () => {
  * after it has recorded that plan, or before that if `turns` is negative.
  */
 async function scaleDownDuringDemotion(turns: number): Promise<{ voters: number[]; survivor: number }> {
-  const stopping = [new AbortController(), new AbortController(), new AbortController()];
   const planned = Promise.withResolvers<number>();
   await using group = await Nodes.start((id) => ({
-    stopping: stopping[id - 1]!.signal,
     record: async ({ pendingVoters }) => {
       if (pendingVoters?.length !== 1) return undefined;
       planned.resolve(id);
@@ -90,15 +88,15 @@ async function scaleDownDuringDemotion(turns: number): Promise<{ voters: number[
   const { signal } = new AbortController();
   const first = await group.leader();
   const third = group.nodes.find((node) => node !== first)!;
-  const left = third.leave(bounds.timeout, signal); // not awaited yet: the demotion may be over before this node learns that it has left
+  const left = third.leave(signal); // not awaited yet: the demotion may be over before this node learns that it has left
   const id = await planned.promise;
   const leader = group.nodes[id - 1]!;
   const survivor = group.nodes.find((node) => node !== leader && node !== third)!;
   for (let turn = 0; turn < turns; turn++) await nextTurn();
 
-  stopping[id - 1]!.abort();
-  expect(await leader.transferLeadership({ work: 'over', permanently: true })).toBe(true);
-  await Promise.all([left, leader.leave(5_000, signal)]);
+  const departure = leader.depart({ storage: 'memory', work: 'over', signal });
+  expect(await departure.finish()).toEqual({ transferred: true, left: true });
+  await left;
   await leader[Symbol.asyncDispose]();
 
   await vi.waitUntil(() => survivor.driver.status().leaseUntilMs > 0, bounds);

@@ -13,7 +13,7 @@ import { noMetrics, silentLogger, systemClock, systemRandom } from '@k8sop/runti
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type MembershipRecord, MembershipConfigMap } from '../../src/raft/bootstrap/membership-config-map.ts';
 import type { RecordOutcome, VotersChange } from '../../src/raft/protocol/voters-change.ts';
-import { confirmVoters, MembershipLoop } from '../../src/raft/raft-thread/membership-loop.ts';
+import { confirmVoters, MembershipLoop } from '../../src/raft/node/membership-loop.ts';
 import { NodeGroup } from './node-group.ts';
 import { paths, TestCluster } from '../../../../tools/apiserver/test/harness/test-cluster.ts';
 

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { monotonicClock } from '@k8sop/raft-core/node';
 import { openMemoryLogStore, type RaftDriver, startRaftDriver } from '@k8sop/raft-core';
 import { GrpcTransport, type GrpcTransportOptions } from '@k8sop/raft-grpc';
-import { withHandler } from '../../src/raft/raft-thread/with-handler.ts';
+import { withHandler } from '../../src/raft/node/with-handler.ts';
 
 export interface VersionRange {
   readonly protocolMin: number;

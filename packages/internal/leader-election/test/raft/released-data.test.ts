@@ -11,7 +11,7 @@ import { ManualClock, MemoryNetwork } from '@k8sop/raft-core/testing';
 import { openLevelLogStore } from '@k8sop/raft-level';
 import { afterAll, describe, expect, it } from 'vitest';
 import { encodeCommand } from '../../src/raft/protocol/kv-command.ts';
-import { KvStateMachine } from '../../src/raft/raft-thread/kv-state-machine.ts';
+import { KvStateMachine } from '../../src/raft/node/kv-state-machine.ts';
 
 const signal = new AbortController().signal;
 const golden = join(import.meta.dirname, '../golden', 'format-1');

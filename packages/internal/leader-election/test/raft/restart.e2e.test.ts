@@ -2,7 +2,7 @@
 import { RaftNodeManager } from '@k8sop/leader-election';
 import { describe, expect, it, vi } from 'vitest';
 import { encodeCommand } from '../../src/raft/protocol/kv-command.ts';
-import { KvStateMachine } from '../../src/raft/raft-thread/kv-state-machine.ts';
+import { KvStateMachine } from '../../src/raft/node/kv-state-machine.ts';
 import { NodeGroup } from './node-group.ts';
 
 const ordinals = [0, 1, 2];

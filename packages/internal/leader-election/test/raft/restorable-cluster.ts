@@ -14,12 +14,12 @@ import { freePorts } from '../../../../raft-grpc/test/free-ports.ts';
 import { runRaft } from '../../src/command/run-raft.ts';
 import { MembershipConfigMap, type MembershipRecord } from '../../src/raft/bootstrap/membership-config-map.ts';
 import { discardAdvice } from '../../src/raft/bootstrap/recovery-advice.ts';
-import { KubernetesMembership } from '../../src/raft/main-thread/kubernetes-membership.ts';
+import { KubernetesMembership } from '../../src/raft/kubernetes/kubernetes-membership.ts';
 import { encodeCommand } from '../../src/raft/protocol/kv-command.ts';
-import type { ParticipatingNode } from '../../src/raft/protocol/participating-node.ts';
 import { RaftConfig } from '../../src/raft/raft-config.ts';
-import { KvStateMachine } from '../../src/raft/raft-thread/kv-state-machine.ts';
-import { NodeOnDisk } from '../../src/raft/raft-thread/node-on-disk.ts';
+import { KvStateMachine } from '../../src/raft/node/kv-state-machine.ts';
+import { localNode } from '../../src/raft/node/local-node.ts';
+import { NodeOnDisk } from '../../src/raft/node/node-on-disk.ts';
 import { serveControl } from '../../src/raft/restore/control-server.ts';
 
 export const patience = { timeout: 90_000, interval: 25 };
@@ -220,16 +220,8 @@ export class RestorableCluster implements AsyncDisposable {
             return await (this.interceptors.get(ordinal)?.(step, run, args) ?? run());
           },
       });
-    const participating: ParticipatingNode = {
-      start: (bootstrap) => node.start(bootstrap),
-      restart: (bootstrap) => node.restart(bootstrap),
-      discard: () => node.discard(),
-      memberState: async () => node.memberState(),
-      identify: (id, limitMs) => node.identify(id, limitMs, signal),
-      ask: (contact, cluster) => node.ask(contact, signal, cluster),
-    };
     const membership: KubernetesMembership = new KubernetesMembership({
-      node: intercepted(participating),
+      node: intercepted(localNode(node, settings, signal)),
       restores: { node: intercepted(onDisk), memoryLimitBytes: () => this.memoryLimitBytes },
       client: intercepted(this.#client),
       storage: node.storage,

@@ -7,7 +7,7 @@ import type { TLSSocket } from 'node:tls';
 import { RaftConfig, RaftNodeManager } from '@k8sop/leader-election';
 import type { GrpcTransportOptions } from '@k8sop/raft-grpc';
 import { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
-import { staticDiscovery } from '../../src/raft/protocol/static-discovery.ts';
+import { staticDiscovery } from '../../src/raft/settings/static-discovery.ts';
 import { freePorts } from '../../../../raft-grpc/test/free-ports.ts';
 import { type Authority, type SecretContent, writeSecret } from '../../../../raft-grpc/test/certificates.ts';
 

@@ -1,7 +1,7 @@
 import { TlsConfig } from '@k8sop/raft-grpc/internal/tls-config';
 import { expect, it, vi } from 'vitest';
 import { RaftConfig, RaftNodeManager } from '../../src/index.ts';
-import { managerWarnings, startupWarnings } from '../../src/raft/main-thread/startup-warnings.ts';
+import { managerWarnings, startupWarnings } from '../../src/raft/settings/startup-warnings.ts';
 
 const raft = new RaftConfig('bare').nodeId(0).peers({ 0: '127.0.0.1:1' }).port(0);
 const mtls = TlsConfig.mtls({ certFile: 'tls.crt', keyFile: 'tls.key', caFile: 'ca.crt' });

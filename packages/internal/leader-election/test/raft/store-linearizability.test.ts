@@ -6,8 +6,8 @@ import { isRuntimeError, type Random, ReplicatedStore } from '@k8sop/runtime';
 import { seededRandom } from '@k8sop/runtime/internal';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { ReplicatedMap } from '../../src/raft/main-thread/replicated-map.ts';
-import { KvStateMachine } from '../../src/raft/raft-thread/kv-state-machine.ts';
+import { ReplicatedMap } from '../../src/raft/operator/replicated-map.ts';
+import { KvStateMachine } from '../../src/raft/node/kv-state-machine.ts';
 import { isLinearizable, type RecordedCall, type StoreCall } from './store-history.ts';
 
 const ids = [1, 2, 3];

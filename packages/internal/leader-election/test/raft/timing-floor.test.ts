@@ -2,8 +2,8 @@ import { RaftConfig } from '@k8sop/leader-election';
 import { configurationOf } from '@k8sop/raft-core';
 import { expect, it } from 'vitest';
 import { freePorts } from '../../../../raft-grpc/test/free-ports.ts';
-import { KvStateMachine } from '../../src/raft/raft-thread/kv-state-machine.ts';
-import { RaftNode } from '../../src/raft/raft-thread/raft-node.ts';
+import { KvStateMachine } from '../../src/raft/node/kv-state-machine.ts';
+import { RaftNode } from '../../src/raft/node/raft-node.ts';
 
 it('prefers the configured election timeout to a shorter one in the log', async () => {
   const [port] = await freePorts(1);

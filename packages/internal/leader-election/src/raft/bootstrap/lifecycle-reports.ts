@@ -4,7 +4,7 @@ import { isRestoredCluster } from '@k8sop/raft-core/internal';
 import type { Clock } from '@k8sop/runtime';
 import { redactedMessageOf } from '@k8sop/runtime/internal';
 import type { MemberState } from '../protocol/participating-node.ts';
-import { electionGraceMs, type RaftSettings } from '../protocol/raft-settings.ts';
+import { electionGraceMs, type RaftSettings } from '../settings/raft-settings.ts';
 import { ReportLimiter } from '../protocol/report-limiter.ts';
 import { hearsLeader, ordinalsOf, quarantineHolders, type SelfDescription, survivorsOf } from './lost-majority.ts';
 import type { MembershipConfigMap, MembershipRecord } from './membership-config-map.ts';

@@ -40,7 +40,7 @@ import {
 import { LifecycleReports, type LifecycleReportsOptions } from './lifecycle-reports.ts';
 import { describeNode, lostMajority, type SelfDescription } from './lost-majority.ts';
 import type { OpenedStorage, ParticipatingNode, MemberState } from '../protocol/participating-node.ts';
-import { electionGraceMs, fewestReplicas, listedIds, type RaftSettings } from '../protocol/raft-settings.ts';
+import { electionGraceMs, fewestReplicas, listedIds, type RaftSettings } from '../settings/raft-settings.ts';
 import { type ReplicaReading, wants } from '../membership/wanted-replicas.ts';
 
 export interface NodeLifecycleOptions extends LifecycleReportsOptions {

@@ -1,6 +1,6 @@
 /** The advice for a node that RBAC keeps from its membership ConfigMap. */
 import { isStatusError } from '@k8sop/runtime';
-import type { RaftSettings } from '../protocol/raft-settings.ts';
+import type { RaftSettings } from '../settings/raft-settings.ts';
 
 /** The verb that RBAC has forbidden. Undefined for other errors: a quota and an admission policy also respond with 403. */
 export function forbiddenVerb(error: unknown): string | undefined {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Member, type NodeId, ordinalOf } from '@k8sop/raft-core';
-import type { RaftSettings } from '../protocol/raft-settings.ts';
+import type { RaftSettings } from '../settings/raft-settings.ts';
 
 /** From a built file of `k8sop`, and from one of `@k8sop/operator`. */
 const commandPaths = ['../bin/k8sop-raft.js', 'bin/k8sop-raft.js'];

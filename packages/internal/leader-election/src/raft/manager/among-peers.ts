@@ -2,9 +2,9 @@
 import { type NodeId, ordinalOf, RaftError } from '@k8sop/raft-core';
 import { sleep } from '@k8sop/runtime';
 import { systemClock } from '@k8sop/runtime/internal';
-import { electionGraceMs, listedIds, type RaftSettings } from '../protocol/raft-settings.ts';
+import { electionGraceMs, listedIds, type RaftSettings } from '../settings/raft-settings.ts';
 import { ReportLimiter } from '../protocol/report-limiter.ts';
-import type { RaftNode } from '../raft-thread/raft-node.ts';
+import type { RaftNode } from '../node/raft-node.ts';
 
 export const lostMajorityAdvice: string =
   'After a lost majority, stop all nodes, save the newest survivor with backupDataDirectory, move all directories aside, ' +

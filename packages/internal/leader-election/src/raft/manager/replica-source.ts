@@ -4,7 +4,7 @@
  */
 import { type NodeId, nodeIdOf } from '@k8sop/raft-core';
 import { ordinalsOf } from '../bootstrap/lost-majority.ts';
-import type { RaftSettings } from '../protocol/raft-settings.ts';
+import type { RaftSettings } from '../settings/raft-settings.ts';
 import { isWanted, type WantedReplicas } from '../membership/membership-plan.ts';
 
 export interface ReplicaSourceOptions {

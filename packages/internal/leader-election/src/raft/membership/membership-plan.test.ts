@@ -21,7 +21,12 @@ function view(
   return {
     configuration: configurationOf(members(...voters), members(...learners)),
     selfId,
-    peers: [...voters, ...learners].map((id) => ({ id, caughtUp: !lagging.includes(id), live: !dead.includes(id) })),
+    peers: [...voters, ...learners].map((id) => ({
+      id,
+      caughtUp: !lagging.includes(id),
+      live: !dead.includes(id),
+      isDown: dead.includes(id),
+    })),
     admitted: wanted,
     kept: wanted,
     maxVoters: 5,
@@ -58,6 +63,31 @@ describe('the next membership change', () => {
       why: 'a member below ordinals.start is removed like one above the last ordinal',
       given: view({ voters: [1, 2, 3], learners: [4], dead: [1], selfId: 2, start: 1, replicas: 3 }),
       steps: ['remove 1'],
+    },
+    {
+      why: 'an unwanted member that is down is removed after one reading',
+      given: view({ voters: [1, 2, 3], dead: [3], replicas: 1, kept: undefined }),
+      steps: ['remove 3'],
+    },
+    {
+      why: 'a wanted member that is down stays',
+      given: view({ voters: [1, 2, 3], dead: [3], replicas: 3, kept: undefined }),
+      steps: undefined,
+    },
+    {
+      why: 'an unwanted member that a new leader has yet to hear from waits for the second reading',
+      given: view({
+        voters: [1, 2, 3],
+        replicas: 1,
+        kept: undefined,
+        peers: [1, 2, 3].map((id) => ({ id, caughtUp: true, live: id !== 3, isDown: false })),
+      }),
+      steps: undefined,
+    },
+    {
+      why: 'scaling to zero removes no member that is down',
+      given: view({ voters: [1, 2, 3], dead: [3], replicas: 0, kept: undefined }),
+      steps: undefined,
     },
     {
       why: 'an only voter waits for the second learner: two voters are no better than one',

@@ -35,6 +35,8 @@ export interface PeerView {
   readonly caughtUp: boolean;
   /** Heard from recently. */
   readonly live: boolean;
+  /** Not live, although this leader has led for long enough to hear from it. */
+  readonly isDown: boolean;
 }
 
 export interface MembershipView extends WantedReplicas {
@@ -92,11 +94,12 @@ function hasSurplusVoter({ configuration: { voters, learners }, maxVoters }: Mem
 
 type Plan = ReturnType<typeof planMembership>;
 
-function removal({ configuration, selfId, kept, peers }: MembershipView): Plan {
+function removal(view: MembershipView): Plan {
+  const { configuration, selfId, peers } = view;
   const members = [...configuration.learners, ...configuration.voters];
   const unwanted = members
     .map(({ id }) => id)
-    .filter((id) => id !== selfId && !isWanted(kept, id))
+    .filter((id) => id !== selfId && mustBeRemoved(view, id))
     .sort((a, b) => b - a);
   for (const id of unwanted) {
     const voters = configuration.voters.filter((member) => member.id !== id);
@@ -107,6 +110,16 @@ function removal({ configuration, selfId, kept, peers }: MembershipView): Plan {
     return step('auto', [{ type: 'remove', id }], `member ${id - 1} is no longer wanted`);
   }
   return undefined;
+}
+
+/**
+ * One reading is enough for a member that is down: it cannot leave, and the next pod of the scale-down stops without waiting for a second
+ * reading. Scaling to zero removes no member.
+ */
+function mustBeRemoved({ admitted, kept, peers }: MembershipView, id: NodeId): boolean {
+  if (!isWanted(kept, id)) return true;
+  const hasReplicas = admitted !== undefined && admitted.end > admitted.start;
+  return hasReplicas && !isWanted(admitted, id) && peers.some((peer) => peer.id === id && peer.isDown);
 }
 
 function promotion(view: MembershipView): Plan {

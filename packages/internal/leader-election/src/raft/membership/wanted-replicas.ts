@@ -1,11 +1,11 @@
 /**
  * Which ordinals the StatefulSet wants. A narrower range counts only after it was read twice, ten seconds apart: scaling down or
- * raising `ordinals.start` removes members, and a mistake that is corrected in time should not.
+ * raising `ordinals.start` removes members, and a mistake that is corrected in time should not. `membership-plan.ts` has the one exception.
  */
 import { type Clock, isStatusError, type KubeClient, type KubeObject, type ResourceKind, sleep } from '@k8sop/runtime';
 import type { OrdinalRange, WantedReplicas } from './membership-plan.ts';
 import { denialGraceMs } from '../../lasting-denial.ts';
-import { withinLimit } from '../../within-limit.ts';
+import { isServerUnavailable, withinLimit } from '../../within-limit.ts';
 
 const intervalMs = 5_000;
 /** While pods have yet to be created, a pod without a leader reports ready. That must end within `startHoldMs`. */
@@ -86,6 +86,23 @@ export async function readReplicas(
     if (isStatusError(error) && error.code === 403) return 'denied';
     throw error;
   }
+}
+
+/**
+ * The ordinals that the set wants now; none if it does not exist. Undefined: the API server rejects the read, as during an uninstall.
+ * @throws while the API server is unreachable or overloaded.
+ */
+export async function readWantedOrdinals(
+  client: Pick<KubeClient, 'get'>,
+  target: { readonly namespace: string; readonly set: string },
+  signal: AbortSignal,
+): Promise<OrdinalRange | undefined> {
+  const reading = await readReplicas(client, target, signal).catch((error: unknown) => {
+    if (isServerUnavailable(error)) throw error;
+    return 'denied' as const;
+  });
+  if (reading === 'denied') return undefined;
+  return reading === 'none' ? { start: 0, end: 0 } : { start: reading.start, end: reading.start + reading.replicas };
 }
 
 /**

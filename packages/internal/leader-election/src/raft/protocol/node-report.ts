@@ -1,6 +1,6 @@
 /** A node as `k8sop-raft status` shows it: who leads, under which token, and who the members are. Ordinals, not ids. */
 import { ordinalOf, type NodeId, type RaftStatus, type Role, type StoreIdentity } from '@k8sop/raft-core';
-import type { RaftSettings } from './raft-settings.ts';
+import type { RaftSettings } from '../settings/raft-settings.ts';
 
 export interface MemberReport {
   readonly ordinal: number;
