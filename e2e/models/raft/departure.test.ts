@@ -30,6 +30,10 @@ const surroundings = {
   'replica 0 is down': (cluster) => crash(cluster, [0]),
   'replica 1 is down': (cluster) => crash(cluster, [1]),
   'both others are down': async (cluster) => void (await Promise.all([0, 1].map((one) => cluster.replica(one).exit()))),
+  'its outboxes have overflowed': async (cluster) => {
+    for (const id of [1, 2]) cluster.world.network.route(3, 3)?.peerUnreachable(id, 'its outbox overflowed');
+    await cluster.run(100);
+  },
   'replica 0 stalls for 3 s': async (cluster) => cluster.replica(0).stall(3_000),
   'the API server is slow': async (cluster) => void (cluster.api.fault = 'slow'),
   'the API server hangs': async (cluster) => void (cluster.api.fault = 'hangs'),
@@ -71,6 +75,7 @@ describe('a replica that stops', () => {
     ['leader', 'disk', 'scaled down', 'all is well', 'leaves', 500],
     ['leader', 'disk', 'scaled down', 'the API server is slow', 'leaves', 8_000],
     ['leader', 'disk', 'unchanged', 'the API server hangs', 'stays', 10_000, 'the StatefulSet could not be read'],
+    ['leader', 'disk', 'scaled down', 'its outboxes have overflowed', 'leaves', 500],
     ['leader', 'memory', 'unchanged', 'all is well', 'leaves', 500],
     ['leader', 'memory', 'unchanged', 'both others are down', 'stays', 1_100, 'most voters are disconnected'],
     ['leader', 'stateless', 'unchanged', 'the API server hangs', 'stays', 1_300, 'has not confirmed the removal'],

@@ -17,6 +17,7 @@ import { malformed, statusOf } from './grpc-error.ts';
 import type { HelloRegistry } from './hello-registry.ts';
 import type { NodeAddress } from './peer-addresses.ts';
 import { receiveSnapshot } from './snapshot-receiver.ts';
+import { OpenStreams } from './open-streams.ts';
 import {
   addressesOf,
   controlHello,
@@ -58,10 +59,11 @@ export interface RaftServiceHandlers extends UntypedServiceImplementation {
 
 export function peerService(options: PeerServiceOptions): RaftServiceHandlers {
   const { handler } = options;
+  const open = { control: new OpenStreams(), replicate: new OpenStreams() };
   return {
     control: (call) =>
-      serveMessages(options, call, controlMessage, (hello) => controlHello(hello, options.addresses())),
-    replicate: (call) => serveMessages(options, call, replicateMessage, replicateHello),
+      serveMessages(options, open.control, call, controlMessage, (hello) => controlHello(hello, options.addresses())),
+    replicate: (call) => serveMessages(options, open.replicate, call, replicateMessage, replicateHello),
     snapshot: (call) => {
       const helloTimer = closeWithoutHello(call);
       call.on('error', () => clearTimeout(helloTimer)); // the reader below sees the end of the stream
@@ -115,6 +117,7 @@ type MessageFrame = wire.ControlFrame | wire.ReplicateFrame;
 
 function serveMessages<F extends MessageFrame>(
   options: PeerServiceOptions,
+  open: OpenStreams,
   call: ServerDuplexStream<F, F>,
   decode: (frame: F, ends: Ends) => Message | undefined,
   answer: (hello: Hello) => F,
@@ -127,7 +130,8 @@ function serveMessages<F extends MessageFrame>(
     if (over) return;
     over = true;
     clearTimeout(helloTimer);
-    if (hello !== undefined && !options.closed()) handler.peerUnreachable(hello.id, reason);
+    const isReplaced = open.remove(call);
+    if (hello !== undefined && !isReplaced && !options.closed()) handler.peerUnreachable(hello.id, reason);
   };
   call.on('data', (frame: F) => {
     if (over || options.closed()) return;
@@ -137,6 +141,7 @@ function serveMessages<F extends MessageFrame>(
         if (hello !== undefined && hello.uuid !== theirs.uuid) throw malformed('a hello of another node on one stream');
         if (hello === undefined) call.write(answer(handler.hello()));
         hello = theirs;
+        open.add(call, theirs.id);
         clearTimeout(helloTimer);
         return;
       }

@@ -13,7 +13,7 @@ export class PeerReachability {
     this.#clock = clock;
   }
 
-  /** The peers that have not reconnected since one of their streams broke, and when it did. The map stays up to date. */
+  /** The peers that have neither reconnected nor sent a message since one of their streams broke, and when it did. The map stays up to date. */
   get unreachableSinceMs(): ReadonlyMap<NodeId, number> {
     return this.#unreachableSinceMs;
   }
@@ -24,6 +24,11 @@ export class PeerReachability {
       peerConnected: (hello) => {
         this.#unreachableSinceMs.delete(hello.id);
         handler.peerConnected(hello);
+      },
+      // A transport also reports a peer whose outbox has overflowed, and that peer does not reconnect.
+      receive: (message, sender) => {
+        this.#unreachableSinceMs.delete(sender.id);
+        handler.receive(message, sender);
       },
       peerUnreachable: (id, reason) => {
         if (!this.#unreachableSinceMs.has(id)) this.#unreachableSinceMs.set(id, this.#clock.nowMs());
