@@ -64,7 +64,7 @@ type Row = [
   surroundings: keyof typeof surroundings,
   outcome: 'leaves' | 'stays',
   withinMs: number,
-  problem?: string,
+  ...problems: string[],
 ];
 
 describe('a replica that stops', () => {
@@ -96,7 +96,7 @@ describe('a replica that stops', () => {
     ['only member', 'memory', 'unchanged', 'all is well', 'stays', 100],
   ])(
     'as the %s (%s, %s) while %s, %s within %i ms',
-    async ([role, storage, set, given, outcome, withinMs, problem]) => {
+    async ([role, storage, set, given, outcome, withinMs, ...problems]) => {
       const { size, leader } = roles[role];
       await using cluster = await StoppingCluster.start(size, storage, leader);
       const replica = cluster.replica(size - 1);
@@ -107,7 +107,7 @@ describe('a replica that stops', () => {
 
       expect(left).toBe(outcome === 'leaves');
       expect(tookMs).toBeLessThanOrEqual(withinMs + slackMs);
-      expect(replica.problems).toEqual([problem ?? []].flat().map((text) => expect.stringContaining(text)));
+      expect(replica.problems).toEqual(problems.map((text) => expect.stringContaining(text)));
     },
   );
 

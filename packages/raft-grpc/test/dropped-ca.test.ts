@@ -64,13 +64,14 @@ async function openMesh(): Promise<Mesh> {
     ] as const) {
       loads.length = 0;
       for (const id of rotating) await write(id, signer, trusts);
-      await expect.poll(() => loads.toSorted()).toEqual(rotating);
+      await expect.poll(() => loads.toSorted((a, b) => a - b)).toEqual(rotating);
     }
   };
   return { node, rotate, delivers };
 }
 
-const lostBy = ({ unreachable }: TestNode): NodeId[] => [...new Set(unreachable.map(({ id }) => id))].toSorted();
+const lostBy = ({ unreachable }: TestNode): NodeId[] =>
+  [...new Set(unreachable.map(({ id }) => id))].toSorted((a, b) => a - b);
 
 describe('a CA that is dropped', () => {
   it('by most nodes loses its connections in both directions, and the others stay connected', async () => {

@@ -12,8 +12,30 @@ const changes = {
   'is deleted': (group) => group.kube.delete('/apis/apps/v1/namespaces/default/statefulsets/group'),
 } satisfies Record<string, (group: NodeGroup, ordinal: number) => Promise<unknown>>;
 
+const roles = {
+  leader: { size: 3, leads: true },
+  follower: { size: 3, leads: false },
+  'only voter': { size: 2, leads: true },
+  learner: { size: 2, leads: false },
+};
+
+/** Forms a cluster, and picks the node that has the role, and another one. */
+async function form(
+  group: NodeGroup,
+  { size, leads }: (typeof roles)['leader'],
+  storage: Row[1],
+): Promise<{ ordinals: number[]; stopping: number; witness: number }> {
+  const ordinals = [...Array(size).keys()];
+  await group.scale(size);
+  await Promise.all(ordinals.map((ordinal) => startPod(group, ordinal, storage === 'memory' ? storage : undefined)));
+  const leader = await group.leader();
+  const other = (leader + 1) % size;
+  await (size === 3 ? group.membership(ordinals) : group.membership([leader], [other]));
+  return leads ? { ordinals, stopping: leader, witness: other } : { ordinals, stopping: other, witness: leader };
+}
+
 type Row = [
-  role: 'leader' | 'follower' | 'only voter' | 'learner',
+  role: keyof typeof roles,
   storage: 'disk' | 'memory',
   statefulSet: keyof typeof changes,
   outcome: 'stays a member' | 'leaves',
@@ -33,21 +55,14 @@ describe('a manager that stops', { timeout: 120_000 }, () => {
     ['only voter', 'memory', 'is unchanged', 'leaves'],
     ['learner', 'disk', 'no longer has its ordinal', 'leaves'],
   ])('as the %s on %s, whose StatefulSet %s, %s', async ([role, storage, statefulSet, outcome]) => {
-    const ordinals = role === 'leader' || role === 'follower' ? [0, 1, 2] : [0, 1];
     await using group = await NodeGroup.open(1);
-    await group.scale(ordinals.length);
-    await Promise.all(ordinals.map((ordinal) => startPod(group, ordinal, storage === 'memory' ? storage : undefined)));
-    const leader = await group.leader();
-    const others = ordinals.filter((ordinal) => ordinal !== leader);
-    await (ordinals.length === 3 ? group.membership(ordinals) : group.membership([leader], others));
-    const [stopping, witness] =
-      role === 'leader' || role === 'only voter' ? [leader, others[0]!] : [others[0]!, leader];
+    const { ordinals, stopping, witness } = await form(group, roles[role], storage);
 
     await changes[statefulSet](group, stopping);
     await group.stop(stopping);
 
     const { cluster } = group.node(witness);
-    const members = outcome === 'leaves' ? ordinals.filter((ordinal) => ordinal !== stopping) : ordinals;
+    const members = { 'stays a member': ordinals, leaves: ordinals.filter((ordinal) => ordinal !== stopping) }[outcome];
     await expect.poll(() => cluster.members().map(({ ordinal }) => ordinal), { timeout: 5_000 }).toEqual(members);
     await group.scale(0); // so that the others stop without leaving
   });
