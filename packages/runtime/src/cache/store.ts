@@ -130,6 +130,16 @@ export class ObjectStore<T extends KubeObject> {
     return found;
   }
 
+  /** The length of the result of `byIndex`, for a declared index. */
+  countByIndex(name: string, value: string): number {
+    return this.#indexNames.get(name)?.count(value) ?? 0;
+  }
+
+  /** The number of objects that `list` looks at. */
+  countIn(namespace: string | undefined): number {
+    return namespace === undefined ? this.#size : (this.#namespaces.get(namespace)?.size ?? 0);
+  }
+
   /** The state of `object` that the watch last delivered, without own writes. */
   streamed(object: T): T | undefined {
     return streamedIn(this.#entryOf(object));

@@ -114,7 +114,7 @@ describe('the output of k8sop dev', () => {
     expect(printed(report({ ...failed, notFound, creationTriggers: ['always', 'never'] }))).toEqual([
       '12:04:31 shop/orders onDelete failed in 41 ms; it ran because it was deleted',
       '  not found: Secret login; creating it triggers this reconcile',
-      '  not found: any matching Pod; creating one does not trigger this reconcile without .watches(Pod)',
+      '  not found: any matching Pod; creating one does not trigger this reconcile without { watch: true }',
       '  Error: no login',
     ]);
   });

@@ -3,7 +3,7 @@
  * but each declares the kinds that it applies and prunes.
  */
 import { groupOf } from '@k8sop/builders/internal';
-import { kindOf } from '@k8sop/builders/kinds';
+import { kindOf, Namespace } from '@k8sop/builders/kinds';
 import { declaredKinds, declaresWrites, isMetadataOnly, isSameKind, mayApplyUndeclared } from '@k8sop/runtime/internal';
 import { type DeployedSpec, partsOf, type UsedVerb } from '../operator-settings.ts';
 import { reconciles } from '../operator-spec.ts';
@@ -22,6 +22,10 @@ export interface ContextCall {
   /** The source text of each option, without quotes. Undefined if the syntax does not show which options the call has. */
   readonly options: Readonly<Record<string, string>> | undefined;
 }
+
+type KindName = Pick<ContextCall, 'apiVersion' | 'kind'>;
+
+const watchVerbs = ['list', 'watch'] as const;
 
 /** Whether a controller of this operator or manager has a reconcile function. */
 export function requiresDeclarations(operator: object): boolean {
@@ -69,10 +73,12 @@ function missingFor(caller: DeployedSpec, specs: readonly DeployedSpec[], call: 
   const isOwnKind = isSameKind(caller.kind, call);
   const isOwned = caller.owns.some((owned) => isSameKind(owned.kind, call));
   const deletable = `.owns({ kind: ${kind}, deletable: true })`;
-  const uses = (...needed: UsedVerb[]): string | undefined => {
-    const verbs = needed.filter((verb) => !grants(specs, call, verb));
-    return verbs.length === 0 ? undefined : usesCall({ kind, verbs });
+  const isWatched = options?.['watch'] === 'true';
+  const usesOf = (target: KindName, needed: readonly UsedVerb[]): string | undefined => {
+    const verbs = needed.filter((verb) => !grants(specs, target, verb));
+    return verbs.length === 0 ? undefined : usesCall({ kind: target.kind, verbs });
   };
+  const uses = (...needed: UsedVerb[]): string | undefined => usesOf(call, needed);
   switch (call.method) {
     case 'apply':
       if (!isOwnKind && !declaresWrites(caller, call))
@@ -85,18 +91,21 @@ function missingFor(caller: DeployedSpec, specs: readonly DeployedSpec[], call: 
       if (isOwned) return grants(specs, call, 'delete') ? undefined : deletable;
       if (options['owned'] === 'true' || declaresWrites(caller, call)) return uses('get', 'delete');
       return `${deletable} for a child, or else ${[uses('delete'), 'the option { owned: false }'].filter(Boolean).join(' and ')}`;
-    case 'list':
-      return uses('list');
+    case 'list': {
+      const verbs = isWatched ? watchVerbs : (['list'] as const);
+      const selectsNamespaces = ![undefined, 'undefined', '{}'].includes(options?.['namespaceSelector']);
+      const ofNamespaces = selectsNamespaces ? usesOf(Namespace, verbs) : undefined;
+      return `${uses(...verbs) ?? ''}${ofNamespaces ?? ''}` || undefined;
+    }
     case 'get': {
       const isCached = options?.['from'] !== 'live' && specs.some((spec) => cachesWhole(spec, call));
-      const ofWatch = options?.['watch'] === 'true' ? (['list', 'watch'] as const) : [];
-      return isCached ? undefined : uses('get', ...ofWatch);
+      return isCached ? undefined : uses('get', ...(isWatched ? watchVerbs : []));
     }
   }
 }
 
 /** Whether the role has `verb` for some objects of the kind. The types show no name and no namespace. */
-function grants(specs: readonly DeployedSpec[], { apiVersion, kind }: ContextCall, verb: UsedVerb): boolean {
+function grants(specs: readonly DeployedSpec[], { apiVersion, kind }: KindName, verb: UsedVerb): boolean {
   const group = groupOf(apiVersion);
   const declared = specs.flatMap(declaredKinds).find((one) => one.kind === kind && groupOf(one.apiVersion) === group);
   const { plural } = declared ?? kindOf(apiVersion, kind) ?? {};

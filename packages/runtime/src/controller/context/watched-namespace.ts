@@ -1,4 +1,4 @@
-/** The namespaces that the controller watches. Only there does `ctx.get` with `watch` start a watch. */
+/** The namespaces that the controller watches. Only there does a read with `watch` start a watch. */
 import { Namespace } from '@k8sop/builders/kinds';
 import type { ContextEnvironment } from './context-environment.ts';
 

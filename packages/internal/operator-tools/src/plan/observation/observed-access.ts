@@ -1,4 +1,5 @@
 /** The operator's access to the copy: a client that reports each write, and a context that reports reads of missing data. */
+import { Namespace } from '@k8sop/builders/kinds';
 import {
   type AnyKind,
   type HandlerContext,
@@ -87,6 +88,7 @@ export function reportingReads(handler: Handler<AnyKind>, onRead: ReadListener):
           const result: unknown = await member.call(target, kind, ...rest);
           const found = name === 'listPage' ? Object(result).items : (result ?? []);
           onRead(kind, [found].flat());
+          if (name === 'list' && Object(rest[0]).namespaceSelector !== undefined) onRead(Namespace, []);
           return result;
         };
       },

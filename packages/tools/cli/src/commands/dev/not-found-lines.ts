@@ -18,6 +18,6 @@ function effectOfCreating({ kind, name }: ReportedRead, trigger: CreationTrigger
     case 'ifChild':
       return `${creating} triggers this reconcile only if this object owns it`;
     case 'never':
-      return `${creating} does not trigger this reconcile without ${name === undefined ? `.watches(${kind})` : '{ watch: true }'}`;
+      return `${creating} does not trigger this reconcile without { watch: true }`;
   }
 }
