@@ -30,8 +30,8 @@ export interface Interference {
   readonly random?: Random;
   /** Called instead of each read that a reconcile sends to the API server. `name` is like `get secrets default/auth`. */
   read?(name: string, send: () => Promise<unknown>): Promise<unknown>;
-  /** Called for each batch of watch events, which is delivered once the result has resolved. */
-  stall?(kind: ResourceKind): Promise<void> | undefined;
+  /** Called for each batch of watch events, which is delivered once the result has resolved. After `expired`, a 410 replaces it. */
+  stall?(kind: ResourceKind): Promise<'expired' | void> | undefined;
   /** Called when a handler has returned or thrown. */
   handled?(object: KubeObject, result: HandlerResult): void;
 }
@@ -54,6 +54,8 @@ interface ClientPorts {
 
 type Verb = 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete';
 type Stream = Awaited<ReturnType<KubeClient['watch']>>;
+
+const expiry = { type: 'ERROR', status: { code: 410, message: 'too old resource version' } };
 
 export function operatorClient({ traffic, crashed, isDown, clock, interference }: ClientPorts): typeof HttpKubeClient {
   class OperatorClient extends HttpKubeClient {}
@@ -114,9 +116,9 @@ export function operatorClient({ traffic, crashed, isDown, clock, interference }
           setImmediate(() => (isDue = false));
         }
         const stall = interference?.stall?.(kind);
-        if (stall !== undefined) await unlessAborted(stall, signal);
+        const isExpired = stall !== undefined && (await unlessAborted(stall, signal)) === 'expired';
         traffic.total += 1;
-        if (!isDown()) yield batch;
+        if (!isDown()) yield isExpired ? [expiry] : batch;
       }
     }
     return { close: () => stream.close(), [Symbol.asyncIterator]: batches };
@@ -139,9 +141,10 @@ function joined(...parts: (string | undefined)[]): string {
 }
 
 /** @throws `signal.reason` */
-async function unlessAborted(pending: Promise<void>, signal: AbortSignal): Promise<void> {
+async function unlessAborted<T>(pending: Promise<T>, signal: AbortSignal): Promise<T> {
   const aborted = Promise.withResolvers<void>();
   using _listener = addAbortListener(signal, () => aborted.resolve());
   await Promise.race([pending, aborted.promise]);
   signal.throwIfAborted();
+  return pending;
 }
