@@ -136,6 +136,21 @@ export const recoveryCases: readonly RecoveryCase[] = [
     options: workloads,
     scenario: edits('Store', { gigabytes: 1 }, { gigabytes: 2 }),
   },
+  {
+    file: patterns,
+    marker: 'millicores',
+    operator: 'workers',
+    scenario: edits('Worker', { millicores: 100 }, { millicores: 200 }),
+  },
+  {
+    file: patterns,
+    marker: 'const sharing',
+    operator: 'sharing',
+    async scenario(t, { Site }) {
+      for (const name of ['a', 'b']) await put(t, Site, {}, name);
+      await t.delete(Site, 'a');
+    },
+  },
   { file: patterns, marker: 'randomUUID', scenario: edits('Database', {}) },
   {
     file: patterns,
@@ -143,7 +158,25 @@ export const recoveryCases: readonly RecoveryCase[] = [
     scenario: edits('Broker', { override: {} }, { override: { spec: { hostname: 'a' } } }),
   },
   { file: 'docs/guide/watches.md', marker: 'SecretMissing', options: workloads, scenario: lateSecret },
-  { file: 'docs/reference/reconciling.md', marker: 'SecretMissing', options: workloads, scenario: lateSecret },
+  {
+    file: 'docs/guide/watches.md',
+    marker: 'Operator.for(Router)',
+    async scenario(t, { Router }) {
+      await t.apply(new Namespace('shop'));
+      await t.apply(new ConfigMap('route').namespace('shop').label('router', 'main').data('host', 'shop.example.com'));
+      const namespaceSelector = { matchLabels: { team: 'shop' } };
+      await put(t, Router, { selector: { matchLabels: { router: 'main' } }, namespaceSelector });
+      await t.apply(new Namespace('shop').label('team', 'shop'));
+    },
+  },
+  {
+    file: 'docs/reference/reconciling.md',
+    marker: 'ctx.list(Backup)',
+    async scenario(t, { Site, Backup }) {
+      await put(t, Site, {});
+      await put(t, Backup, { site: 'main' });
+    },
+  },
   {
     file: patterns,
     marker: 'last-backup',
