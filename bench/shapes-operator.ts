@@ -4,6 +4,7 @@ import type { KubeObject, Logger } from '@k8sop/operator';
 import { partsOf, runControllers } from '../packages/internal/operator-core/src/index.ts';
 import { hasWebhooks } from '../packages/internal/webhooks/src/index.ts';
 import { serveWebhooksLocally } from '../packages/internal/webhooks/src/server.ts';
+import { listShapes } from './shapes-lists.ts';
 import { type Handler, shapes } from './shapes-table.ts';
 
 export type Command =
@@ -17,6 +18,9 @@ export interface Usage {
   readonly blockMs: number;
   /** The heap at the end of a step's only reconcile, beyond the heap afterwards. */
   readonly heldMb: number;
+  /** The heap after the step. */
+  readonly heapMb: number;
+  readonly reconciles: number;
 }
 
 const tickMs = 10;
@@ -71,10 +75,13 @@ class Measurement {
     if (this.#expected > 0) await this.#done.promise;
     await untilIdle();
     clearInterval(this.#timer);
+    const heapMb = collectedHeapMb();
     return {
       cpuMs: Math.round(cpuMs() - this.#beganMs),
       blockMs: Math.round(this.#blockMs),
-      heldMb: Math.max(0, Math.round(this.#heapMb - collectedHeapMb())),
+      heldMb: Math.max(0, Math.round(this.#heapMb - heapMb)),
+      heapMb: Math.round(heapMb),
+      reconciles: this.#reconciles,
     };
   }
 
@@ -102,7 +109,7 @@ function measured(handler: Handler): Handler {
 
 /** Returns the manifests of the operator's webhooks. */
 async function start({ shape, size, kubeconfig }: Command & { type: 'start' }): Promise<readonly KubeObject[]> {
-  const operator = shapes.find(({ name }) => name === shape)?.operator(size, measured);
+  const operator = [...shapes, ...listShapes].find(({ name }) => name === shape)?.operator(size, measured);
   const { controllers, settings } = partsOf(operator as Parameters<typeof partsOf>[0]);
   const specs = controllers.map(({ spec }) => spec);
   running = new AsyncDisposableStack();
