@@ -190,7 +190,8 @@ describe('a namespaceSelector', () => {
 
   it('costs two requests however many namespaces match', async () => {
     await using t = await testOperator(routing().operator, { rights: 'manifests' });
-    for (let index = 0; index < 20; index++) await t.apply(team(`n${index}`, index === 0 ? 'bank' : 'shop'));
+    await t.apply(team('n0', 'bank'));
+    for (let index = 1; index < 20; index++) await t.apply(team(`n${index}`, 'shop'));
     for (const namespace of ['n0', 'n9', 'n10']) await t.apply(route(namespace, 'a'));
     await t.apply(router('edge', { ...ofShop, watch: false }));
     await expectRoutes(t, 'n10/a=x,n9/a=x');

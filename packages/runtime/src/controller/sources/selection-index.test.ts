@@ -24,7 +24,7 @@ it.each<[Selection, boolean]>([
 ])('finds the selection %j: %s', (selection, isFound) => {
   const index = new SelectionIndex(() => ({ team: 'shop' }));
   index.add('id', selection);
-  expect(index.matching(object)).toEqual(isFound ? ['id'] : []);
+  expect(index.matching(object)).toHaveLength(Number(isFound));
 });
 
 it('keeps the selections that share terms with a deleted one', () => {

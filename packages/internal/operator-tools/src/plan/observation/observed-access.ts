@@ -1,4 +1,5 @@
 /** The operator's access to the copy: a client that reports each write, and a context that reports reads of missing data. */
+import { isObject } from '@k8sop/builders/internal';
 import { Namespace } from '@k8sop/builders/kinds';
 import {
   type AnyKind,
@@ -88,7 +89,8 @@ export function reportingReads(handler: Handler<AnyKind>, onRead: ReadListener):
           const result: unknown = await member.call(target, kind, ...rest);
           const found = name === 'listPage' ? Object(result).items : (result ?? []);
           onRead(kind, [found].flat());
-          if (name === 'list' && Object(rest[0]).namespaceSelector !== undefined) onRead(Namespace, []);
+          const [options] = rest;
+          if (name === 'list' && isObject(options) && options['namespaceSelector'] !== undefined) onRead(Namespace, []);
           return result;
         };
       },
