@@ -1,6 +1,6 @@
 /** Invariant `last-manifest`, for the cases that need another writer or `onImmutable`. `e2e/models/history` has the others. */
-import { Container, Deployment, Job, type Manifestable, Service } from '@k8sop/builders';
-import type { ApplyOptions, KubeObject } from '@k8sop/operator';
+import { Container, Deployment, Job, Service } from '@k8sop/builders';
+import type { ApplyOptions, KubeObject, Manifestable } from '@k8sop/runtime';
 import { CapturedLog } from '@k8sop/operator-core/test-support';
 import { describe, expect, it } from 'vitest';
 import { after, options, site, sites } from './child-fixtures.ts';
