@@ -646,7 +646,12 @@ describe('problems', () => {
       web(app)
         .patch([{ op: 'remove', path: '/spec/absent' }])
         .toJSON(),
-    ).toThrow(/nothing to remove/);
+    ).toThrow(/operation 0 \(remove \/spec\/absent\): .*nonexistent key/);
+    expect(() =>
+      web(app)
+        .patch([{ op: 'replace', path: '/spec/replcas', value: 2 }])
+        .toJSON(),
+    ).toThrow(/nothing to replace/);
   });
 
   it('are reported together, ordered by path, in one error that shows each on a line', () => {

@@ -1,125 +1,210 @@
 /**
- * JSON Patch (RFC 6902) on a plain object, in place. A patch may add fields this package does not know.
+ * JSON patch (RFC 6902). The input isn't modified; containers on the path to a change are copied, each once per patch,
+ * so that the cost grows with the patch and not with patch times object.
  *
- * @see https://www.rfc-editor.org/rfc/rfc6902
+ * The builders' `.patch()` and the embedded API server share it.
+ * As in Kubernetes' implementation, `add` to a list accepts `-` and an index, a removal of a missing path fails,
+ * `replace` sets a missing member, and negative indices count from the end: -1 is the last item, or the position after
+ * it for `add`. Messages use its wording, too.
+ *
+ * @see https://github.com/evanphx/json-patch/tree/v4.13.0
  */
-import { BuilderError } from '../builder-error.ts';
+import { isObject } from '../is-object.ts';
+import { setField } from '../own-field.ts';
 import { sameJson } from '../syntax/same-json.ts';
+import type { JsonValue } from './merge-node.ts';
 
-/** One operation. `path` and `from` are JSON Pointers: `/spec/template/spec/containers/0/image`. */
-export type JsonPatchOperation =
-  | { readonly op: 'add' | 'replace' | 'test'; readonly path: string; readonly value: unknown }
-  | { readonly op: 'remove'; readonly path: string }
-  | { readonly op: 'move' | 'copy'; readonly path: string; readonly from: string };
+type JsonObject = Record<string, JsonValue>;
 
-type Holder = Record<string, unknown> | unknown[];
+export interface PatchOperation {
+  readonly op: string;
+  readonly path: string;
+  readonly from?: string;
+  readonly value?: JsonValue;
+}
+
+export type JsonPatchResult =
+  | { readonly ok: true; readonly value: JsonValue }
+  | { readonly ok: false; readonly operation: number; readonly message: string };
 
 /**
- * Applies all operations and returns the document, which is a new one only if its root was replaced.
- * @throws BuilderError with code `PATCH` naming the operation that does not apply.
+ * The maximum total JSON size of a patch's `copy` operations, as in Kubernetes. Repeated doubling must not exhaust
+ * memory.
  */
-export function applyJsonPatch(document: unknown, operations: readonly JsonPatchOperation[]): unknown {
-  const root = { '': document };
-  for (const [index, operation] of operations.entries()) {
-    const failure = isHolder(operation) ? applyOperation(root, operation) : 'must be an object with op and path';
-    if (failure !== undefined) {
-      const { op, path } = (operation ?? {}) as Partial<JsonPatchOperation>;
-      const message = `operation ${index} (${op} ${path}): ${failure}`;
-      throw new BuilderError('JSON patch', [{ code: 'PATCH', path: path ?? '', message }]);
-    }
-  }
-  return root[''];
+const copyLimit = 3 * 1024 * 1024;
+
+/** The state of one patch application. */
+interface Progress {
+  /** Containers that this patch created, and may therefore change in place. */
+  own: WeakSet<object>;
+  copied: number;
 }
 
-function applyOperation(root: Holder, operation: JsonPatchOperation): string | undefined {
-  if (typeof operation.path !== 'string') return "path must be a JSON pointer, such as '/spec/replicas'";
+/** Applies all operations or none. */
+export function applyJsonPatch(target: JsonValue, operations: readonly PatchOperation[]): JsonPatchResult {
+  let value: JsonValue | undefined = target;
+  const progress: Progress = { own: new WeakSet(), copied: 0 };
+  for (const [index, operation] of operations.entries()) {
+    const step: Step = applyOperation(value, operation, progress);
+    if (!step.ok) return { ok: false, operation: index, message: step.message };
+    value = step.value;
+  }
+  return { ok: true, value: value ?? null };
+}
+
+type Step =
+  { readonly ok: true; readonly value: JsonValue | undefined } | { readonly ok: false; readonly message: string };
+
+function fail(message: string): Step {
+  return { ok: false, message };
+}
+
+function applyOperation(target: JsonValue | undefined, operation: PatchOperation, progress: Progress): Step {
+  const path = parsePointer(operation.path);
+  if (path === undefined) return fail(`path "${operation.path}" is not a JSON pointer`);
   switch (operation.op) {
     case 'add':
-      return add(root, operation.path, structuredClone(operation.value));
-    case 'remove':
-      return remove(root, operation.path);
+      return write(target, path, { mode: 'add', path: operation.path, value: operation.value ?? null }, progress);
     case 'replace':
-      return replace(root, operation.path, structuredClone(operation.value));
+      return write(target, path, { mode: 'replace', path: operation.path, value: operation.value ?? null }, progress);
+    case 'remove':
+      return write(target, path, { mode: 'remove', path: operation.path }, progress);
+    case 'test':
+      return test(target, path, operation);
     case 'copy':
-    case 'move': {
-      const source = find(root, operation.from);
-      if (source === undefined || !has(source)) return `there is nothing at ${operation.from}`;
-      if (operation.op === 'move' && `${operation.path}/`.startsWith(`${operation.from}/`)) {
-        return operation.path === operation.from ? undefined : 'a value cannot be moved into itself';
-      }
-      const value = structuredClone(get(source));
-      if (operation.op === 'move') remove(root, operation.from);
-      return add(root, operation.path, value);
-    }
-    case 'test': {
-      const place = find(root, operation.path);
-      if (place === undefined || !has(place)) return 'there is nothing to test';
-      return sameJson(get(place), operation.value) ? undefined : 'the value differs';
-    }
+    case 'move':
+      return transfer(target, path, operation, progress);
     default:
-      return 'op must be one of add, remove, replace, move, copy, test';
+      return fail(`unknown operation "${operation.op}"; op must be one of add, remove, replace, move, copy, test`);
   }
 }
 
-interface Place {
-  readonly holder: Holder;
-  readonly key: string;
+function test(target: JsonValue | undefined, path: readonly string[], operation: PatchOperation): Step {
+  const found = read(target, path);
+  const matches = found === undefined ? operation.value === null : sameJson(found, operation.value);
+  return matches ? { ok: true, value: target } : fail(`testing value ${operation.path} failed: test failed`);
 }
 
-/** The location that a JSON Pointer refers to. Its parent exists, but the value itself may not. */
-function find(root: Holder, pointer: string): Place | undefined {
-  if (typeof pointer !== 'string' || (pointer !== '' && !pointer.startsWith('/'))) return undefined;
-  const keys = pointer.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
-  const last = keys.pop() ?? '';
-  let holder: unknown = root;
-  for (const key of keys) {
-    if (!isHolder(holder) || !has({ holder, key })) return undefined;
-    holder = get({ holder, key });
+function transfer(
+  target: JsonValue | undefined,
+  path: readonly string[],
+  operation: PatchOperation,
+  progress: Progress,
+): Step {
+  const from = parsePointer(operation.from ?? '\0');
+  if (from === undefined) return fail(`from "${operation.from}" is not a JSON pointer`);
+  const value = read(target, from);
+  if (value === undefined) return fail(`from "${operation.from}" does not exist`);
+  const add: Change = { mode: 'add', path: operation.path, value };
+  if (operation.op === 'copy') {
+    progress.copied += JSON.stringify(value).length;
+    if (progress.copied > copyLimit) return fail(`copies add up to more than ${copyLimit} bytes`);
+    progress.own = new WeakSet(); // the copied containers are now in two places
+    return write(target, path, add, progress);
   }
-  return isHolder(holder) ? { holder, key: last } : undefined;
+  const removed = write(target, from, { mode: 'remove', path: operation.from ?? '' }, progress);
+  return removed.ok ? write(removed.value, path, add, progress) : removed;
 }
 
-function isHolder(value: unknown): value is Holder {
-  return typeof value === 'object' && value !== null;
+function parsePointer(pointer: unknown): string[] | undefined {
+  if (typeof pointer !== 'string') return undefined;
+  if (pointer === '') return [];
+  if (!pointer.startsWith('/')) return undefined;
+  return pointer
+    .slice(1)
+    .split('/')
+    .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
-function has({ holder, key }: Place): boolean {
-  return Array.isArray(holder) ? /^(0|[1-9]\d*)$/.test(key) && Number(key) < holder.length : Object.hasOwn(holder, key);
-}
-
-function get({ holder, key }: Place): unknown {
-  return (holder as Record<string, unknown>)[key];
-}
-
-function put({ holder, key }: Place, value: unknown): void {
-  Object.defineProperty(holder, key, { value, enumerable: true, writable: true, configurable: true });
-}
-
-function add(root: Holder, pointer: string, value: unknown): string | undefined {
-  const place = find(root, pointer);
-  if (place === undefined) return 'its parent does not exist';
-  const { holder, key } = place;
-  if (!Array.isArray(holder)) {
-    put(place, value);
-    return undefined;
+function read(target: JsonValue | undefined, path: readonly string[]): JsonValue | undefined {
+  let value = target;
+  for (const part of path) {
+    if (Array.isArray(value)) value = value[arrayIndex(part, value.length) ?? -1];
+    else if (isObject(value) && Object.hasOwn(value, part)) value = value[part];
+    else return undefined;
   }
-  const index = key === '-' ? holder.length : /^(0|[1-9]\d*)$/.test(key) ? Number(key) : Number.NaN;
-  if (!(index <= holder.length)) return `index ${key} is outside a list of ${holder.length}`;
-  holder.splice(index, 0, value);
-  return undefined;
+  return value;
 }
 
-function remove(root: Holder, pointer: string): string | undefined {
-  const place = find(root, pointer);
-  if (place === undefined || !has(place)) return 'there is nothing to remove';
-  if (Array.isArray(place.holder)) place.holder.splice(Number(place.key), 1);
-  else delete place.holder[place.key];
-  return undefined;
+interface Change {
+  readonly mode: 'add' | 'replace' | 'remove';
+  /** The whole path, for messages. */
+  readonly path: string;
+  readonly value?: JsonValue;
 }
 
-function replace(root: Holder, pointer: string, value: unknown): string | undefined {
-  const place = find(root, pointer);
-  if (place === undefined || !has(place)) return 'there is nothing to replace';
-  put(place, value);
-  return undefined;
+function write(target: JsonValue | undefined, path: readonly string[], change: Change, progress: Progress): Step {
+  const [head, ...tail] = path;
+  if (head === undefined) return { ok: true, value: change.value };
+  if (Array.isArray(target)) return writeIntoArray(target, head, tail, change, progress);
+  if (isObject(target)) return writeIntoObject(target, head, tail, change, progress);
+  return fail(missingPath(change));
+}
+
+function writeIntoObject(
+  target: JsonObject,
+  head: string,
+  tail: readonly string[],
+  change: Change,
+  progress: Progress,
+): Step {
+  const { mode, path, value = null } = change;
+  const exists = Object.hasOwn(target, head);
+  if (!exists && tail.length > 0) return fail(missingPath(change));
+  if (!exists && mode === 'remove') {
+    return fail(`error in remove for path: '${path}': Unable to remove nonexistent key: ${head}: missing value`);
+  }
+  const copy = owned(target, () => ({ ...target }), progress);
+  if (tail.length > 0) {
+    const inner = write(target[head], tail, change, progress);
+    if (!inner.ok) return inner;
+    if (inner.value !== undefined) setField(copy, head, inner.value);
+  } else if (mode === 'remove') delete copy[head];
+  else setField(copy, head, value);
+  return { ok: true, value: copy };
+}
+
+function writeIntoArray(
+  target: JsonValue[],
+  head: string,
+  tail: readonly string[],
+  change: Change,
+  progress: Progress,
+): Step {
+  const { mode, value = null } = change;
+  const inserts = tail.length === 0 && mode === 'add';
+  const index = inserts && head === '-' ? target.length : arrayIndex(head, inserts ? target.length + 1 : target.length);
+  if (index === undefined) {
+    if (tail.length > 0) return fail(missingPath(change));
+    const reason = /^-?\d+$/.test(head)
+      ? `Unable to access invalid index: ${head}: invalid index referenced`
+      : `strconv.Atoi: parsing ${JSON.stringify(head)}: invalid syntax`;
+    return fail(`error in ${mode} for path: '${change.path}': ${reason}`);
+  }
+  const copy = owned(target, () => [...target], progress);
+  if (tail.length > 0) {
+    const inner = write(target[index], tail, change, progress);
+    if (!inner.ok) return inner;
+    if (inner.value !== undefined) copy[index] = inner.value;
+  } else if (mode === 'remove') copy.splice(index, 1);
+  else copy.splice(index, inserts ? 0 : 1, value);
+  return { ok: true, value: copy };
+}
+
+function missingPath({ mode, path }: Change): string {
+  return `${mode} operation does not apply: doc is missing path: "${path}": missing value`;
+}
+
+function owned<T extends object>(target: T, copyOf: () => T, progress: Progress): T {
+  if (progress.own.has(target)) return target;
+  const copy = copyOf();
+  progress.own.add(copy);
+  return copy;
+}
+
+/** The position that an index names among `count`, counted from the end when it is negative. */
+function arrayIndex(part: string, count: number): number | undefined {
+  if (!/^(0|-?[1-9]\d*)$/.test(part)) return undefined;
+  const index = Number(part) < 0 ? Number(part) + count : Number(part);
+  return index >= 0 && index < count ? index : undefined;
 }

@@ -4,6 +4,7 @@
  *
  * The text of all definitions is some 90 KB and parsed on first use. The embedded API server reads the same text.
  */
+export { applyJsonPatch, type PatchOperation } from '../edit/json-patch.ts';
 export type { JsonValue, MergeNode } from '../edit/merge-node.ts';
 export {
   type MergeManner,

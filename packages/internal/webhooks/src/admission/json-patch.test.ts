@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { applyJsonPatch } from '../../../../builders/src/edit/json-patch.ts';
+import { patchDraft } from '../../../../builders/src/edit/patch-draft.ts';
 import { jsonPatch } from './json-patch.ts';
 
 const leaf = fc.constantFrom<unknown>('a', 'b', 1, null);
@@ -17,7 +17,7 @@ const list = fc.array(value, { maxLength: 6 }).map((items) => JSON.parse(JSON.st
 it('turns any value into any other', async () => {
   await fc.assert(
     fc.property(list, list, (before, after) => {
-      expect(applyJsonPatch(structuredClone(before), jsonPatch(before, after))).toEqual(after);
+      expect(patchDraft(structuredClone(before), jsonPatch(before, after))).toEqual(after);
     }),
     { numRuns: 500 },
   );

@@ -1,8 +1,8 @@
 /** Applies one mutation of a policy: an apply configuration or a JSON patch. */
+import { applyJsonPatch, type PatchOperation } from '@k8sop/builders/internal/schema';
 import { CelError } from '../../cel/cel-error.ts';
 import { CelStruct, type CelValue, isCelList } from '../../cel/cel-value.ts';
 import { toJson } from '../../cel/to-json.ts';
-import { applyJsonPatch, type JsonPatchOperation } from '../../patch/json-patch.ts';
 import type { ServedResource } from '../../rest/resource/served-resource.ts';
 import type { JsonValue, SchemaNode } from '../../schema/schema-node.ts';
 import { merge } from '../../ssa/merge.ts';
@@ -57,7 +57,7 @@ export function applyPatchOperations(object: JsonObject, evaluated: CelValue): J
   return result.value;
 }
 
-function operationOf(value: CelValue): JsonPatchOperation {
+function operationOf(value: CelValue): PatchOperation {
   if (!(value instanceof CelStruct))
     throw new CelError('type mismatch: the expression should evaluate to array of JSONPatch');
   const text = (name: string): string => {

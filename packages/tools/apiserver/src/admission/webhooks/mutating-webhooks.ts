@@ -1,7 +1,7 @@
 /** Calls mutating webhooks sequentially, ordered by name. Each receives the previous one's result. */
+import { applyJsonPatch, type PatchOperation } from '@k8sop/builders/internal/schema';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { decodeJson } from '../../codec/decode-body.ts';
-import { applyJsonPatch, type JsonPatchOperation } from '../../patch/json-patch.ts';
 import type { ApiCore } from '../../rest/api-core.ts';
 import { internalFailure } from '../../rest/reply/status-error.ts';
 import { inServedVersion, inStorageVersion, type ServedResource } from '../../rest/resource/served-resource.ts';
@@ -56,7 +56,7 @@ function patched(request: AdmissionRequest, matched: ServedResource, patch: stri
   if (!Array.isArray(operations.value)) {
     throw internalFailure('json: cannot unmarshal object into Go value of type jsonpatch.Patch');
   }
-  const result = applyJsonPatch(object, operations.value as unknown as JsonPatchOperation[]);
+  const result = applyJsonPatch(object, operations.value as unknown as PatchOperation[]);
   if (!result.ok) throw internalFailure(result.message);
   const value = isJsonObject(result.value) ? result.value : {};
   if (ownKinds.has(request.subresource ?? '')) return readPart(request, value);

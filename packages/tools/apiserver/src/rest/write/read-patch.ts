@@ -1,8 +1,7 @@
 /** JSON patch, merge patch and strategic merge patch as requests carry them: media type and body. Not here: apply. */
 import { decodeJson } from '../../codec/decode-body.ts';
-import { applyJsonPatch, type JsonPatchOperation } from '../../patch/json-patch.ts';
 import { mergePatch } from '../../patch/merge-patch.ts';
-import { strategicMerge } from '@k8sop/builders/internal/schema';
+import { applyJsonPatch, type PatchOperation, strategicMerge } from '@k8sop/builders/internal/schema';
 import type { JsonValue, SchemaNode } from '../../schema/schema-node.ts';
 import { isJsonObject, type JsonObject } from '../../store/kube-object.ts';
 import { badRequest, internalError, StatusError } from '../reply/status-error.ts';
@@ -55,7 +54,7 @@ export function readPatch(media: string, body: Buffer, schema: SchemaNode | unde
     );
   }
   return (current) => {
-    const result = applyJsonPatch(current, value as unknown as JsonPatchOperation[]);
+    const result = applyJsonPatch(current, value as unknown as PatchOperation[]);
     if (result.ok) return result.value;
     throw new StatusError(422, 'Invalid', 'the server rejected our request due to an error in our request', {});
   };

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { applyJsonPatch, type JsonPatchOperation } from './json-patch.ts';
+import { applyJsonPatch, type PatchOperation } from './json-patch.ts';
 
 const document = { a: { b: [1, 2, 3], 'x/y': 'slash', 'm~n': 'tilde' }, n: null };
 
 describe('JSON patch (RFC 6902)', () => {
-  it.each<{ why: string; operations: JsonPatchOperation[]; path: readonly (string | number)[]; value: unknown }>([
+  it.each<{ why: string; operations: PatchOperation[]; path: readonly (string | number)[]; value: unknown }>([
     { why: 'add sets a member', operations: [{ op: 'add', path: '/c', value: 1 }], path: ['c'], value: 1 },
     {
       why: 'add inserts into a list',
@@ -81,7 +81,7 @@ describe('JSON patch (RFC 6902)', () => {
     expect(JSON.stringify(document)).toBe(before);
   });
 
-  it.each<{ why: string; operations: JsonPatchOperation[]; operation: number }>([
+  it.each<{ why: string; operations: PatchOperation[]; operation: number }>([
     { why: 'removing a missing member', operations: [{ op: 'remove', path: '/zz' }], operation: 0 },
     {
       why: 'replacing below a missing member',
