@@ -281,6 +281,43 @@ const recipes: readonly Recipe[] = [
   },
   {
     page: patterns,
+    marker: 'millicores',
+    kind: 'Worker',
+    firstDay: (run) => run.put({ millicores: 100 }),
+    behaviours: {
+      async 'resizes a running pod, and gives a deleted one the new size'(run) {
+        const resized = { spec: { containers: [{ resources: { requests: { cpu: '2' } } }] } };
+        const running = await run.t.until(Pod, 'main', ({ status }) => status?.containerStatuses?.[0]?.ready);
+        const { uid } = running.metadata;
+        // A kubelet that can resize reports the resources of each container. The simulated one does not.
+        const containerStatuses = (running.status?.containerStatuses ?? []).map((one) => ({ ...one, resources: {} }));
+        await run.t.setStatus(Pod, 'main', { containerStatuses });
+        await run.put({ millicores: 2_000 });
+        await soon(() => run.t.get(Pod, 'main')).toMatchObject({ ...resized, metadata: { uid } });
+        await run.delete(Pod);
+        await run.passMinutes(1);
+        expect(await run.t.until(Pod, 'main', ({ metadata }) => metadata.uid !== uid)).toMatchObject(resized);
+      },
+    },
+  },
+  {
+    page: patterns,
+    marker: 'example.com/cache',
+    kind: 'Cache',
+    firstDay: (run) => run.put(),
+    behaviours: {
+      async 'keeps the claim after a deleted StatefulSet, and deletes it with the object'(run) {
+        await run.t.until(PersistentVolumeClaim, 'data-main-0');
+        const before = await claims(run);
+        await run.delete(StatefulSet);
+        expect(await claims(run)).toEqual(before);
+        await run.delete();
+        await run.t.untilGone(PersistentVolumeClaim, 'data-main-0');
+      },
+    },
+  },
+  {
+    page: patterns,
     marker: 'restartOnChange',
     kind: 'Site',
     async firstDay(run) {
@@ -322,6 +359,25 @@ const recipes: readonly Recipe[] = [
         await run.t.apply(new Namespace('main'));
         await soon(() => dataOf(run, 'registry', 'main')).toBeUndefined();
         expect(await dataOf(run, 'registry')).toBeDefined();
+      },
+    },
+  },
+  {
+    page: patterns,
+    marker: 'const sharing',
+    kind: 'Site',
+    firstDay: (run) => run.put(),
+    behaviours: {
+      async 'keeps the shared child until its last owner is deleted'(run) {
+        const name = 'sites.example.com';
+        const { uid } = (await run.t.until(ConfigMap, name)).metadata;
+        await run.t.apply(run.declared['Site'].manifest('other', { spec: {} }));
+        await run.t.until(ConfigMap, name, ({ metadata }) => metadata.ownerReferences?.length === 2);
+        await run.delete();
+        const metadata = { uid, ownerReferences: [{ name: 'other' }] };
+        await soon(() => run.t.get(ConfigMap, name)).toMatchObject({ metadata });
+        await run.delete(run.declared['Site'], 'other');
+        await run.t.untilGone(ConfigMap, name);
       },
     },
   },
