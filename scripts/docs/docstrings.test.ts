@@ -52,7 +52,7 @@ function exportsIn(statement: ts.Statement, file: string): readonly Export[] {
   }));
 }
 
-/** The entries of each published package. `internal` is no API, and the generated types link to Kubernetes' reference. */
+/** The entries of each published package. `internal` is not an API, and the generated types link to Kubernetes' reference. */
 const published = new Set(publishedPackages().map(({ name }) => name));
 const checked = [
   ...entries().filter(({ title }) => published.has(title.split('/', title.startsWith('@') ? 2 : 1).join('/'))),

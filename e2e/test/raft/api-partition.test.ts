@@ -20,7 +20,7 @@ it('a leader that cannot reach the API server stays until another replica can, a
   for (const { ordinal } of stage.replicas) links.cut(ordinal);
   const first = await Promise.any(
     stage.replicas.map((one) =>
-      one.logged(({ msg }) => msg === 'raft: no voter reaches the API server; leader stays').then(() => one),
+      one.logged(({ msg }) => msg === 'raft: no voter reaches the API server; keeping the leadership').then(() => one),
     ),
   );
   expect(stage.leader).toBe(first);

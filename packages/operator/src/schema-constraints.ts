@@ -27,7 +27,7 @@ export function constraintsOf(schema: unknown, definitions: object = {}): readon
   return partsOf(schema, '', definitions, []).flatMap(ownConstraints);
 }
 
-/** The keywords of `source` that `result` lacks, with their paths. A property that `result` omits as a whole is no loss. */
+/** The keywords of `source` that `result` lacks, with their paths. A property that `result` omits as a whole is not a loss. */
 export function lostConstraints(source: unknown, result: unknown, definitions: object = {}): readonly string[] {
   const parts = partsOf(result, '', {}, []);
   const paths = new Set(parts.map(({ path }) => path));

@@ -34,7 +34,7 @@ export function storageError(directory: string, what: string, error: unknown): R
     )
   )
     return corrupt(directory, `${what}: ${text}`, error);
-  // A file system can return EINVAL for an intact table too, so this is no proof of corruption.
+  // A file system can return EINVAL for an intact table too, so this does not prove corruption.
   if (truncatedTable.test(text)) {
     return new RaftError(
       'STORAGE_FAILED',

@@ -216,7 +216,7 @@ describe('rejects what kubectl rejects, naming file, field and fix', () => {
     {
       what: 'a token and a password',
       user: { token: 'inline-token', username: 'a', password: 'b' },
-      says: 'users["u"].token competes with username and password; remove one of them',
+      says: 'users["u"].token conflicts with username and password; remove one of them',
     },
     {
       what: 'a plugin of an old version',
@@ -231,7 +231,7 @@ describe('rejects what kubectl rejects, naming file, field and fix', () => {
     {
       what: 'an interactive plugin without a terminal',
       user: exec('./plugin.sh', { interactiveMode: 'Always' }),
-      says: 'it asks questions (interactiveMode: Always), and standard input is not a terminal',
+      says: 'it needs user input (interactiveMode: Always), and standard input is not a terminal',
     },
     {
       what: 'a plugin that fails',

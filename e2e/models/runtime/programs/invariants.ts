@@ -12,7 +12,7 @@ export type Invariant =
   | 'reconciled' // the last reconcile saw the last spec, and no write fails permanently unless a plain one does
   | 'effect' // a write that returned has its effect, also if it was skipped
   | 'successor' // a write to an object that was read never reaches another of the same name
-  | 'spares' // Operator.for() deletes an object that is no child only with { owned: false }
+  | 'spares' // Operator.for() deletes an object that is not a child only with { owned: false }
   | 'reads' // at rest, a read returns what a live read returns
   | 'triggers' // at rest, no watched change is left to handle
   | 'quiet-at-rest' // at rest, no watched kind is written, and no write triggers its own reconcile
@@ -62,7 +62,7 @@ export class Invariants {
     if (returned !== undefined) check(returned, 'the returned');
     if (!this.isAuditing) return;
     const live = await this.#user.get(target);
-    // A namesake that a user has created is no child.
+    // A namesake that a user has created is not a child.
     const isLeft = live !== undefined && (target.name === 'stray' || live.metadata.ownerReferences !== undefined);
     this.expect(wanted !== undefined || !isLeft, 'effect', `${target.kind} ${target.name} was not deleted`);
     check(live, 'the stored');

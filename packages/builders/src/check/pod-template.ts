@@ -45,7 +45,7 @@ export function checkPodTemplate(
       seen.add(container.name);
     }
   }
-  checkPodReferences(template, at, report);
+  checkPodSettings(template, at, report);
 }
 
 function checkVolumes(volumes: readonly V1Volume[], path: string, report: Report): void {
@@ -62,7 +62,7 @@ function checkMounts(container: V1Container, path: string, volumes: ReadonlySet<
   }
 }
 
-function checkPodReferences({ spec }: V1PodTemplateSpec, at: string, report: Report): void {
+function checkPodSettings({ spec }: V1PodTemplateSpec, at: string, report: Report): void {
   const { serviceAccountName, priorityClassName, nodeSelector } = spec ?? {};
   if (serviceAccountName !== undefined) checkName(serviceAccountName, subdomain, `${at}.serviceAccountName`, report);
   if (priorityClassName !== undefined) checkName(priorityClassName, subdomain, `${at}.priorityClassName`, report);

@@ -28,7 +28,7 @@ export function checkScheduling(spec: Partial<V1PodSpec>, path: string, report: 
   checkDuplicates(spreads, keyOf, 'constraint', at, report);
   checkDuplicates(schedulingGates, ({ name }) => name, 'gate', `${path}.schedulingGates`, report);
   if (nodeName && schedulingGates?.length) {
-    report('CONFLICT', `${path}.nodeName`, 'a pod with scheduling gates has no node yet');
+    report('CONFLICT', `${path}.nodeName`, 'a pod with scheduling gates must not name a node');
   }
 }
 

@@ -43,7 +43,7 @@ const explanations: Partial<Record<Yaml.ErrorCode, string>> = {
     'a value contains ": ", or the next line is indented too far; quote the value, or align the line',
   MISSING_CHAR:
     'a quote, colon, comma, dash, bracket or the space before a # is missing; further lines of a quoted string must be indented below its key',
-  MULTILINE_IMPLICIT_KEY: 'this line is no "key: value"; write a colon and a space after the key',
+  MULTILINE_IMPLICIT_KEY: 'this line is not "key: value"; write a colon and a space after the key',
   TAB_AS_INDENT: 'this line is indented with a tab; use spaces',
 };
 

@@ -108,7 +108,7 @@ function checkItem(item: V1LimitRangeItem, path: string, report: Report): void {
   }
 }
 
-/** The API server accepts a negative bound. The check of the definitions reports a value that is no quantity. */
+/** The API server accepts a negative bound. The check of the definitions reports a value that is not a quantity. */
 function amountsOf(bounds: Readonly<Record<string, string>>, path: string): ReadonlyMap<string, QuantityValue> {
   return checkQuantities(bounds, path, () => {});
 }

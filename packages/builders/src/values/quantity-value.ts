@@ -33,7 +33,7 @@ const finestExponent = -9;
 /** The largest value with a binary suffix; larger ones are stored as this. */
 const maxBinary = 2n ** 63n - 1n;
 
-/** Longer strings are rejected: they are no realistic amount, and arithmetic on them is slow. */
+/** Longer strings are rejected: they are not realistic amounts, and arithmetic on them is slow. */
 const maxCharacters = 1000;
 
 /** The API server's error message for a string that is not a quantity. */

@@ -15,7 +15,7 @@ export function emitWarningOnce(name: string, topic: string, message: string, fa
   if ((slot[key] ??= new WarnedTopics()).add(topic, message)) emitWarning(name, message, failsNoTest);
 }
 
-/** It is no `DeprecationWarning`, which `--throw-deprecation` turns into a crash. */
+/** It is not a `DeprecationWarning`, which `--throw-deprecation` turns into a crash. */
 export function emitWarning(name: string, message: string, failsNoTest: readonly string[]): void {
   if (isDisabled(name)) return;
   globalThis.process?.emitWarning?.(message, { code: name }); // a browser has no process

@@ -69,7 +69,7 @@ function errorOf(error: unknown): unknown {
 
 const diagnosisStrings = new Set(['code', 'status', 'statusText', 'reason', 'error', 'message', 'name', 'type']);
 
-/** pino drops a cause that is no Error. Such a cause is often the request itself, so its other strings, such as a body, are only named. */
+/** pino drops a cause that is not an Error. Such a cause is often the request itself, so its other strings, such as a body, are only named. */
 function diagnosisOf({ omitted, ...cause }: { readonly omitted?: unknown }): object {
   const shown: Record<string, unknown> = {};
   const others = typeof omitted === 'string' ? [omitted] : [];

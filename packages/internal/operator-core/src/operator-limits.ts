@@ -75,7 +75,7 @@ export function namespaceLimits(names: readonly unknown[]): readonly OperatorLim
     .filter((name) => typeof name !== 'string' || !isDnsLabel(name))
     .map((name) => ({
       problem: name
-        ? '.namespaces() got a value that is no name of a namespace, so the operator reconciles nothing there'
+        ? '.namespaces() got a value that is not a valid namespace name, so the operator reconciles nothing there'
         : '.namespaces() got an empty value, as from an unset variable, so the operator watches all namespaces or none',
       detail: JSON.stringify(name) ?? 'undefined',
       remedy,

@@ -11,7 +11,7 @@ import { declaredSchemaOf } from './crd-schema-check.ts';
 const maxExamples = 5;
 const maxProblemsPerObject = 3;
 const mismatchFix =
-  'edit these objects, or let the schema accept both shapes; until then handlers get values that their types rule out';
+  'edit these objects, or let the schema accept both shapes; until then, handlers get values that do not match their types';
 
 export class StoredObjectCheck {
   readonly #logger: Logger;

@@ -4,7 +4,7 @@ import { attempt } from './attempt.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/** The own member `name`; undefined if `value` is no object or lacks it. */
+/** The own member `name`; undefined if `value` is not an object or lacks it. */
 export function memberOf(value: unknown, name: string): unknown {
   return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }

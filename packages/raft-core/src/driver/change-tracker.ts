@@ -50,7 +50,7 @@ export class ChangeTracker {
 
   /** This node will not learn whether a majority knows. */
   lost(why: string, cause?: unknown): void {
-    const message = `the change is in force, but ${why} before a majority knew: the next leader makes it known`;
+    const message = `the change has taken effect, but ${why} before a majority learned of it: the next leader replicates it`;
     for (const { reject } of this.#take()) reject(new RaftError('RAFT_OUTCOME_UNKNOWN', message, { cause }));
   }
 

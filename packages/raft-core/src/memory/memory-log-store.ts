@@ -265,7 +265,7 @@ class MemorySink implements SnapshotSink {
 
   async write(chunk: Uint8Array, { signal }: WaitOptions): Promise<void> {
     signal.throwIfAborted();
-    this.#chunks.push(new Uint8Array(chunk)); // the `slice` of a Buffer is no copy
+    this.#chunks.push(new Uint8Array(chunk)); // the `slice` of a Buffer is not a copy
   }
 
   async finish({ signal }: WaitOptions): Promise<SnapshotRef> {

@@ -1,6 +1,6 @@
 /** The conformance suite for `StateMachine`, as tests for any framework. It makes the calls in the order in which the driver does. */
 import type { StateMachine } from '../ports/state-machine.ts';
-import { wait } from './log-store-suite/store-content.ts';
+import { callOptions } from './log-store-suite/store-content.ts';
 import type { SuiteFramework } from './suite-framework.ts';
 
 /** Tells the conformance suite how to create your state machine, make commands for it, and read its state. */
@@ -20,7 +20,7 @@ export function stateMachineSuite<Machine extends StateMachine>(
 ): void {
   const apply = async (machine: Machine, ...numbers: number[]): Promise<Machine> => {
     const commands = numbers.map((index) => ({ index, term: 1, data: fixture.command(index) }));
-    expect((await machine.apply(commands, wait)).length).toEqual(commands.length);
+    expect((await machine.apply(commands, callOptions)).length).toEqual(commands.length);
     return machine;
   };
   const expectState = async (machine: Machine, ...numbers: number[]): Promise<void> =>
@@ -32,19 +32,19 @@ export function stateMachineSuite<Machine extends StateMachine>(
     });
 
     it('replaces its whole state with an image, whatever the size of the chunks', async () => {
-      const image = await bytesOf((await apply(fixture.create(), 1, 2)).snapshot(wait));
+      const image = await bytesOf((await apply(fixture.create(), 1, 2)).snapshot(callOptions));
       const restored = await apply(fixture.create(), 1, 2, 3);
-      await restored.restore(byteByByte(image), wait);
+      await restored.restore(byteByByte(image), callOptions);
       await expectState(restored, 1, 2);
     });
 
     it('keeps later commands out of a snapshot, with concurrentSnapshots even before the snapshot is read', async () => {
       const machine = await apply(fixture.create(), 1, 2);
-      const snapshot = machine.snapshot(wait);
+      const snapshot = machine.snapshot(callOptions);
       const early = machine.concurrentSnapshots === true ? undefined : await bytesOf(snapshot);
       await apply(machine, 3);
       const restored = fixture.create();
-      await restored.restore(byteByByte(early ?? (await bytesOf(snapshot))), wait);
+      await restored.restore(byteByByte(early ?? (await bytesOf(snapshot))), callOptions);
       await expectState(restored, 1, 2);
     });
   });

@@ -71,7 +71,7 @@ export function isDenied(error: unknown): error is StatusError {
 
 /**
  * Whether the API server itself responded with `code`, so that the code has its usual meaning. An admission webhook can deny a request
- * with any code: its 409 is no conflict and its 404 no missing object.
+ * with any code: its 409 is not a conflict, and its 404 is not a missing object.
  */
 export function isServerStatus(error: unknown, code: number): error is StatusError {
   return isStatusError(error, code) && !isDenied(error);

@@ -61,7 +61,7 @@ export function afterRound(
   let othersUntilMs = nowMs;
   for (const object of new Set(objects)) {
     const last = loops.get(object);
-    // Another object's event has started this reconcile, so it is no new round.
+    // Another object's event has started this reconcile, so it is not a new round.
     const isEarly = last !== undefined && last.rounds > 0 && nowMs < last.untilMs;
     const rounds = (last?.rounds ?? -1) + 1;
     const delayMs = Math.min(capMs, baseBackoffMs * 2 ** Math.min(rounds, 40));

@@ -5,7 +5,7 @@ import { redactError } from './redact-error.ts';
 import { responseMessageOf } from './response-message.ts';
 
 /**
- * `err` holds whatever was thrown, even if that is no Error. All other values stay as they are. If an error has the response of an API,
+ * `err` holds whatever was thrown, even if that is not an Error. All other values stay as they are. If an error has the response of an API,
  * the line gains its `responseMessage`.
  */
 export function redactFields(fields: LogFields): LogFields {

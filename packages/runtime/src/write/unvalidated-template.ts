@@ -17,7 +17,7 @@ export function mayStoreAlternatives(write: Write, live: KubeObject | undefined)
 export function assertNoAlternatives(write: Write, merged: KubeObject): void {
   const invalid = invalidPaths(write, merged);
   if (invalid.length === 0) return;
-  const message = "another field manager's alternative to the applied value cannot exist beside it";
+  const message = 'another field manager has set a field that excludes the applied one';
   const causes = invalid.map((path) => ({ field: `${path}.name`, message }));
   const problem = `StatefulSet.apps "${write.desired.metadata.name}" is invalid: ${invalid.join(', ')}: ${message}`;
   throw new StatusError(problem, { code: 422, reason: 'Invalid', details: { causes } });

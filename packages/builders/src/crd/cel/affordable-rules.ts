@@ -29,8 +29,8 @@ function replaceRules(schema: StructuralSchema, times: number | undefined): Stru
   const { 'x-kubernetes-validations': rules = [], ...rest } = schema;
   const self = rules.some((rule) => freeForm(rule) !== undefined) ? valueSize(schema) : undefined;
   if (self === undefined) return schema;
-  const isDear = (rule: string): boolean => ruleCost(rule, self) * countOf(self, times) > affordableCost;
-  const replaced = rules.filter((rule) => freeForm(rule) !== undefined && isDear(rule.rule));
+  const isExpensive = (rule: string): boolean => ruleCost(rule, self) * countOf(self, times) > affordableCost;
+  const replaced = rules.filter((rule) => freeForm(rule) !== undefined && isExpensive(rule.rule));
   if (replaced.length === 0) return schema;
   const kept = rules.filter((rule) => !replaced.includes(rule));
   return {

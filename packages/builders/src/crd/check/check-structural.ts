@@ -164,7 +164,11 @@ function checkValidation(schema: ValueValidation, outer: StructuralSchema, path:
     const specified = outer.properties?.[name] ?? outer.additionalProperties;
     const here = `${path}.properties.${name}`;
     if (specified === undefined && isOfRoot)
-      report('CRD_STRUCTURE', here, 'restricted but not specified outside; add it there');
+      report(
+        'CRD_STRUCTURE',
+        here,
+        'is restricted inside allOf, anyOf, oneOf or not, but has no schema outside it; add it there',
+      );
     checkValidation(property, specified ?? {}, here, report);
   }
   if (schema.items === undefined) return;

@@ -85,7 +85,7 @@ function contentLine(summary: BackupSummary | undefined): string {
   return `The backup is complete, and holds ${sizeText(summary)}, up to index ${summary.lastIndex} of generation ${summary.generation}.\n`;
 }
 
-/** A terminal or `/dev/null` is no file. An empty file or pipe is a backup that has failed. */
+/** A terminal or `/dev/null` is not a file. An empty file or pipe is a backup that has failed. */
 function isDevice(input: Readable): boolean {
   return 'fd' in input && typeof input.fd === 'number' && fstatSync(input.fd).isCharacterDevice();
 }

@@ -279,7 +279,8 @@ export class OpenLeaseElection implements OpenElection {
       this.#isServerUnavailable = false;
       if (result.type === 'held') this.#won(result.held);
       else if (result.type === 'standby') this.#lost();
-      else this.#logger.info('lease: released for a dead process of this pod', { holder: result.predecessor });
+      else
+        this.#logger.info('lease: released on behalf of a crashed process of this pod', { holder: result.predecessor });
       return result;
     } catch (error) {
       if (this.#stop.signal.aborted) return undefined;

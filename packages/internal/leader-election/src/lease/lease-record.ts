@@ -100,7 +100,7 @@ export class LeaseRecord {
     const renewed = this.#written && (await this.#hold(this.#written, {}));
     // A write whose response was lost looks like another candidate's change, until the Lease is read again.
     const result = renewed ?? (await this.#readAndWrite()) ?? (await this.#readAndWrite());
-    // The renewal thread can write between each read and its patch. That is no loss of the Lease.
+    // The renewal thread can write between each read and its patch. That is not a loss of the Lease.
     if (result === undefined && this.#written !== undefined) throw new Error('other writes overtook each renewal');
     return result ?? { type: 'standby' };
   }

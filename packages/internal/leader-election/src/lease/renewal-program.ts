@@ -17,7 +17,7 @@ export interface RenewalSettings {
   readonly identity: string;
   readonly leaseSeconds: number;
   readonly timing: LeaseTiming;
-  /** How long after the last sign of the main thread the renewals end. */
+  /** How long after the main thread's last heartbeat the renewals end. */
   readonly maxBlockMs: number;
   readonly mainThreadSeen: SharedTime;
 }

@@ -21,7 +21,7 @@ import {
 export interface RenewalThreadOptions extends LeaseTarget {
   readonly auth: ClusterAuth;
   readonly logger: Logger;
-  /** A main thread that gives no sign for this long counts as hung, and its Lease expires. */
+  /** A main thread that sends no heartbeat for this long counts as hung, and its Lease expires. */
   readonly maxBlockMs: number;
 }
 
@@ -66,7 +66,7 @@ export class RenewalThread implements AsyncDisposable {
     this.#send({ held: undefined });
   }
 
-  /** How long the holder may still act. A call is a sign of the main thread, also between two blocks in one turn of the event loop. */
+  /** How long the holder may still act. Each call counts as a heartbeat of the main thread, even between two blocks in one turn of the event loop. */
   remainingMs(): number {
     if (this.#worker === undefined || this.#held === undefined) return 0;
     const nowMs = processTimeMs();

@@ -173,7 +173,7 @@ export class RaftNodeManager implements AsyncDisposable {
    * @throws `RAFT_NOT_LEADER` on a follower: retry at `status().leader`.
    * @throws `RAFT_PROPOSAL_DROPPED` if the command will not commit, as during a leadership transfer or an overload: a retry is safe.
    * @throws `RAFT_OUTCOME_UNKNOWN` if leadership was lost, and the signal's reason if it aborts: the command may still commit.
-   * @throws `RAFT_ENTRY_TOO_LARGE` for a command of 1 MiB or more, and `RAFT_INVALID_INPUT` for a value that is no `Uint8Array`.
+   * @throws `RAFT_ENTRY_TOO_LARGE` for a command of 1 MiB or more, and `RAFT_INVALID_INPUT` for a value that is not a `Uint8Array`.
    * @throws `RAFT_STOPPED` before `bootstrapOrJoin`, and after a shutdown or a failure.
    */
   async propose(command: Uint8Array, options: { readonly signal?: AbortSignal } = {}): Promise<Uint8Array> {

@@ -137,7 +137,7 @@ describe.concurrent('k8sop-raft restore', { timeout: 180_000 }, () => {
     expect([await cluster.configMap.read(signal), await readdir(cluster.dataDir(0))]).toEqual(before);
   });
 
-  it('prints the plan for /dev/null, which is no file, and restores nothing from it', async ({ expect }) => {
+  it('prints the plan for /dev/null, which is not a file, and restores nothing from it', async ({ expect }) => {
     await using cluster = await clusterWith(1, { a: '1' });
     const nothing = (): Readable => createReadStream('', { fd: openSync('/dev/null', 'r') });
     const { code, out, err } = await cluster.restore(0, nothing(), ['--json']);

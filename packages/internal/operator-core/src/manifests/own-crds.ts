@@ -42,7 +42,9 @@ function statesOwnership(kind: DefinedKind): boolean {
 function foreignCrd(kind: DefinedKind): RuntimeError {
   const own = `kindWithCrd(${kind.kind}.crd().toJSON(), '${kind.apiVersion.split('/')[1]}')`;
   const remedy = `For another project's kind, generate its token with k8sop-manifests types; for your own, declare ${own}`;
-  return invalid(`they would replace the CRD ${controllerName(kind)}, whose domain no reconciled kind has. ${remedy}`);
+  return invalid(
+    `the manifests would replace the CRD ${controllerName(kind)}, whose domain no reconciled kind has. ${remedy}`,
+  );
 }
 
 function invalid(problem: string): RuntimeError {

@@ -55,7 +55,9 @@ describe('reads', () => {
     const [first] = await seen.atLeast(1);
     expect(first).toEqual([{ k: 'v' }, 1, expect.objectContaining({ code: 'CACHE_NOT_DECLARED' })]);
     const advice = running.log.lines.filter(({ level }) => level === 'warn').map(({ msg }) => msg);
-    expect(advice).toEqual(['live read of a kind without informer; declare it with owns(), watches() or uses()']);
+    expect(advice).toEqual([
+      'a read went to the API server, because its kind is not cached; declare it with owns(), watches() or uses()',
+    ]);
     expect((await running.probe('/metrics')).text).toMatch(/k8sop_live_reads_total\{[^}]*kind="ConfigMap"\} 2/);
     expect((await running.probe('/readyz?verbose')).text).not.toContain('configmaps');
   });

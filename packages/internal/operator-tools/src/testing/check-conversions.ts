@@ -148,7 +148,7 @@ function assertStatusKept(samples: readonly VersionContent[], direction: Directi
   throw new RuntimeError('CONVERSION_FAILED', message);
 }
 
-/** The outermost fields that no sample gets back. A changed value is no loss: a status is often summarised, as from a phase to a boolean. */
+/** The outermost fields that no sample gets back. A changed value is not a loss: a status is often summarised, as from a phase to a boolean. */
 function lostStatusFields(samples: readonly VersionContent[], direction: Direction): readonly string[] {
   const { from, to, dropped } = direction;
   const returned = samples

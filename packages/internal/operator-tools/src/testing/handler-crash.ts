@@ -37,5 +37,5 @@ function isParseError(error: unknown): boolean {
 
 function describeThrown(error: unknown): string {
   if (error instanceof Error) return `${error.name} ${withSourceLine(error)}`;
-  return typeof error === 'string' ? `the string "${error}"` : 'a value that is no Error';
+  return typeof error === 'string' ? `the string "${error}"` : 'a value that is not an Error';
 }

@@ -1,5 +1,5 @@
 /**
- * Keeps an operator under test away from the developer's clusters. It stops accidents, and is no sandbox.
+ * Keeps an operator under test away from the developer's clusters. It stops accidents, and is not a sandbox.
  *
  * - While a test cluster is open, `KUBECONFIG` names a file that cannot be read. That stops what loads it then, kubectl and helm too.
  * - The operator cannot connect to a server of the developer's kubeconfig. That stops a client that was loaded earlier.

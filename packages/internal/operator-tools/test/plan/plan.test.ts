@@ -251,10 +251,7 @@ describe('time', () => {
 
   it('reports writes that recur without time passing as a loop', async () => {
     const found = await planForA(countForever);
-    expect(found).toEqual([
-      'loops Shop a writes again and again without time passing',
-      'status Shop a status.count added',
-    ]);
+    expect(found).toEqual(['loops Shop a keeps writing although no time passes', 'status Shop a status.count added']);
   });
 
   it('terminates for a handler that polls without a delay and writes nothing', async () => {

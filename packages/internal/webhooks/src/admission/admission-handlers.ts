@@ -80,7 +80,7 @@ export type Finding = { readonly field: string; readonly message: string } | { r
 /** A finding, or an error about the request as a whole, such as a deletion. */
 export type RequestFinding = Finding | { readonly field?: undefined; readonly message: string };
 
-/** In a list, `false` is no finding. A bare `false` would read as a denial, so it does not compile. */
+/** In a list, `false` is not a finding. A bare `false` would read as a denial, so it does not compile. */
 export type Findings<F = Finding> = F | undefined | readonly (F | undefined | false)[];
 
 /** Returns nothing to accept the object. Must have no side effects: dry runs call it, too. */

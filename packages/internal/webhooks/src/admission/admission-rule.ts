@@ -132,7 +132,8 @@ export function admissionRule(
     Array.isArray(list) && list.length > 0 && list.every((item) => typeof item === 'string' && test(item));
   const isMutation = type === 'mutate';
   const known = isMutation ? [...optionNames, 'reinvocationPolicy'] : optionNames;
-  for (const name of Object.keys(options)) check(name, known.includes(name), `is no option; use ${known.join(', ')}`);
+  for (const name of Object.keys(options))
+    check(name, known.includes(name), `is not an option; use ${known.join(', ')}`);
 
   const { timeout = '10s', failurePolicy = 'Fail', ...rest } = options;
   const { on, subresources = [], namespaces, reinvocationPolicy = 'Never' } = rest;

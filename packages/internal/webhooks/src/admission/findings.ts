@@ -4,7 +4,7 @@ import type { RequestFinding } from './admission-handlers.ts';
 import { allowed, oneLine, type Verdict } from './admission-review.ts';
 import { memberOf } from '../json-object.ts';
 
-/** `results` has the return value of each validator. @throws RuntimeError `WEBHOOK_FAILED` for a value that is no finding. */
+/** `results` has the return value of each validator. @throws RuntimeError `WEBHOOK_FAILED` for a value that is not a finding. */
 export function verdictOf(results: readonly unknown[], { apiVersion, kind, metadata }: KubeObject): Verdict {
   const findings = results.flat().filter(Boolean).flatMap(checkFinding);
   const warnings = findings.flatMap((finding) => ('warning' in finding ? [oneLine(finding.warning)] : []));

@@ -1,5 +1,5 @@
 /**
- * Estimates the heap that a JSON body needs once it is parsed, without parsing it. The body's length is no measure: `{},` has 3 bytes and
+ * Estimates the heap that a JSON body needs once it is parsed, without parsing it. The body's length is not a measure of it: `{},` has 3 bytes and
  * needs 64. The weights are V8's allocations, higher for the parts that handlers and conversions copy.
  */
 import { randomInt } from 'node:crypto';

@@ -9,11 +9,11 @@ import {
   filledTo,
   indexes,
   plain,
-  run,
+  entryRange,
   snapshotAt,
   terms,
   unlimited,
-  wait,
+  callOptions,
   type StoreCase,
 } from './store-content.ts';
 
@@ -22,16 +22,16 @@ export const logCases: readonly StoreCase[] = [
     (count): StoreCase => ({
       name: `appends ${count} entries in one batch`,
       run: async (store, expect) => {
-        await append(store, run(1, count));
+        await append(store, entryRange(1, count));
         expect(await bounds(store)).toEqual([1, count]);
-        expect(await indexes(store, 1, count)).toEqual(run(1, count).map(({ index }) => index));
+        expect(await indexes(store, 1, count)).toEqual(entryRange(1, count).map(({ index }) => index));
       },
     }),
   ),
   {
     name: 'appends batch after batch',
     run: async (store, expect) => {
-      for (const index of [1, 2, 3]) await append(store, run(index, index));
+      for (const index of [1, 2, 3]) await append(store, entryRange(index, index));
       expect(await indexes(store, 1, 3)).toEqual([1, 2, 3]);
     },
   },
@@ -45,7 +45,7 @@ export const logCases: readonly StoreCase[] = [
         { index: 4, term: 9, type: 'timing', data: Uint8Array.of(0, 0, 0, 150, 0, 0, 0, 30) },
       ];
       await append(store, entries);
-      const found = await store.read({ from: 1, to: 4, maxBytes: unlimited }, wait);
+      const found = await store.read({ from: 1, to: 4, maxBytes: unlimited }, callOptions);
       expect(found.map(plain)).toEqual(entries.map(plain));
     },
   },
@@ -54,36 +54,36 @@ export const logCases: readonly StoreCase[] = [
     run: async (store, expect) => {
       const data = new Uint8Array(1024 * 1024).fill(7);
       await append(store, [{ index: 1, term: 1, type: 'command', data }]);
-      const [entry] = await store.read({ from: 1, to: 1, maxBytes: 1 }, wait);
+      const [entry] = await store.read({ from: 1, to: 1, maxBytes: 1 }, callOptions);
       expect([entry?.data.byteLength, entry?.data.every((byte) => byte === 7)]).toEqual([data.byteLength, true]);
     },
   },
   {
     name: 'rejects a gap and writes nothing',
     run: async (store, expect) => {
-      await append(store, run(1, 3));
-      expect(await codeOf(append(store, run(5, 6)))).toEqual('STORAGE_OUT_OF_RANGE');
+      await append(store, entryRange(1, 3));
+      expect(await codeOf(append(store, entryRange(5, 6)))).toEqual('STORAGE_OUT_OF_RANGE');
       expect(await bounds(store)).toEqual([1, 3]);
     },
   },
   {
     name: 'rejects an overwrite without truncating',
     run: async (store, expect) => {
-      await append(store, run(1, 3));
-      expect(await codeOf(append(store, run(2, 4, 2)))).toEqual('STORAGE_OUT_OF_RANGE');
+      await append(store, entryRange(1, 3));
+      expect(await codeOf(append(store, entryRange(2, 4, 2)))).toEqual('STORAGE_OUT_OF_RANGE');
       expect(await terms(store, 1, 3)).toEqual([1, 1, 1]);
     },
   },
   {
     name: 'rejects a second write while one is in progress, and finishes the first',
     run: async (store, expect) => {
-      const first = append(store, run(1, 2));
-      const second = codeOf(append(store, run(3, 4)));
-      const third = codeOf(store.saveHardState({ term: 10, vote: 9, promiseMs: 150 }, wait));
+      const first = append(store, entryRange(1, 2));
+      const second = codeOf(append(store, entryRange(3, 4)));
+      const third = codeOf(store.saveHardState({ term: 10, vote: 9, promiseMs: 150 }, callOptions));
       await first;
       expect([await second, await third]).toEqual(['STORAGE_BUSY', 'STORAGE_BUSY']);
       expect(await bounds(store)).toEqual([1, 2]);
-      expect((await store.load(wait)).hardState.term).toEqual(9);
+      expect((await store.load(callOptions)).hardState.term).toEqual(9);
     },
   },
 ];
@@ -93,8 +93,8 @@ export const truncationCases: readonly StoreCase[] = [
     (from): StoreCase => ({
       name: `truncates ten entries from ${from}`,
       run: async (store, expect) => {
-        await append(store, run(1, 10));
-        await store.append({ truncateFrom: from, entries: [], commit: 0 }, wait);
+        await append(store, entryRange(1, 10));
+        await store.append({ truncateFrom: from, entries: [], commit: 0 }, callOptions);
         expect(await bounds(store)).toEqual([1, from - 1]);
       },
     }),
@@ -102,8 +102,8 @@ export const truncationCases: readonly StoreCase[] = [
   {
     name: 'replaces a tail by another in one write',
     run: async (store, expect) => {
-      await append(store, run(1, 10));
-      await store.append({ truncateFrom: 5, entries: run(5, 6, 2), commit: 4 }, wait);
+      await append(store, entryRange(1, 10));
+      await store.append({ truncateFrom: 5, entries: entryRange(5, 6, 2), commit: 4 }, callOptions);
       expect(await terms(store, 1, 6)).toEqual([1, 1, 1, 1, 2, 2]);
       expect(await bounds(store)).toEqual([1, 6]);
     },
@@ -111,17 +111,17 @@ export const truncationCases: readonly StoreCase[] = [
   {
     name: 'replaces a tail by a longer one, twice',
     run: async (store, expect) => {
-      await append(store, run(1, 3));
-      await store.append({ truncateFrom: 2, entries: run(2, 6, 2), commit: 0 }, wait);
-      await store.append({ truncateFrom: 4, entries: run(4, 8, 3), commit: 0 }, wait);
+      await append(store, entryRange(1, 3));
+      await store.append({ truncateFrom: 2, entries: entryRange(2, 6, 2), commit: 0 }, callOptions);
+      await store.append({ truncateFrom: 4, entries: entryRange(4, 8, 3), commit: 0 }, callOptions);
       expect(await terms(store, 1, 8)).toEqual([1, 2, 2, 3, 3, 3, 3, 3]);
     },
   },
   {
     name: 'does not truncate when the batch would leave a gap',
     run: async (store, expect) => {
-      await append(store, run(1, 5));
-      const gap = store.append({ truncateFrom: 3, entries: run(4, 5, 2), commit: 0 }, wait);
+      await append(store, entryRange(1, 5));
+      const gap = store.append({ truncateFrom: 3, entries: entryRange(4, 5, 2), commit: 0 }, callOptions);
       expect(await codeOf(gap)).toEqual('STORAGE_OUT_OF_RANGE');
       expect(await terms(store, 1, 5)).toEqual([1, 1, 1, 1, 1]);
     },
@@ -131,8 +131,8 @@ export const truncationCases: readonly StoreCase[] = [
     run: async (store, expect) => {
       await filledTo(store, 10);
       await snapshotAt(store, 6);
-      await store.compact(7, wait);
-      const below = store.append({ truncateFrom: 4, entries: [], commit: 0 }, wait);
+      await store.compact(7, callOptions);
+      const below = store.append({ truncateFrom: 4, entries: [], commit: 0 }, callOptions);
       expect(await codeOf(below)).toEqual('STORAGE_OUT_OF_RANGE');
       expect(await bounds(store)).toEqual([7, 10]);
     },
@@ -152,7 +152,7 @@ export const readingCases: readonly StoreCase[] = [
     ([from, to, found]): StoreCase => ({
       name: `reads ${from} to ${to} of ten`,
       run: async (store, expect) => {
-        await append(store, run(1, 10));
+        await append(store, entryRange(1, 10));
         expect(await indexes(store, from, to)).toEqual(found);
       },
     }),
@@ -160,10 +160,10 @@ export const readingCases: readonly StoreCase[] = [
   {
     name: 'stops at the byte limit, never before one entry',
     run: async (store, expect) => {
-      await append(store, run(1, 10));
+      await append(store, entryRange(1, 10));
       const counts: number[] = [];
       for (const maxBytes of [0, 1, 4, 8, 11, 12]) {
-        counts.push((await store.read({ from: 1, to: 10, maxBytes }, wait)).length);
+        counts.push((await store.read({ from: 1, to: 10, maxBytes }, callOptions)).length);
       }
       expect(counts).toEqual([1, 1, 1, 2, 2, 3]);
     },
@@ -172,22 +172,24 @@ export const readingCases: readonly StoreCase[] = [
     (from): StoreCase => ({
       name: `rejects a read from ${from} of ten`,
       run: async (store, expect) => {
-        await append(store, run(1, 10));
-        expect(await codeOf(store.read({ from, to: 12, maxBytes: unlimited }, wait))).toEqual('STORAGE_OUT_OF_RANGE');
+        await append(store, entryRange(1, 10));
+        expect(await codeOf(store.read({ from, to: 12, maxBytes: unlimited }, callOptions))).toEqual(
+          'STORAGE_OUT_OF_RANGE',
+        );
       },
     }),
   ),
   {
     name: 'rejects a read of an empty log',
     run: async (store, expect) => {
-      expect(await codeOf(store.read({ from: 1, to: 1, maxBytes: 1 }, wait))).toEqual('STORAGE_OUT_OF_RANGE');
+      expect(await codeOf(store.read({ from: 1, to: 1, maxBytes: 1 }, callOptions))).toEqual('STORAGE_OUT_OF_RANGE');
     },
   },
   {
     name: 'reads concurrently with a write',
     run: async (store, expect) => {
-      await append(store, run(1, 5));
-      const writing = append(store, run(6, 9));
+      await append(store, entryRange(1, 5));
+      const writing = append(store, entryRange(6, 9));
       expect(await indexes(store, 1, 5)).toEqual([1, 2, 3, 4, 5]);
       await writing;
       expect(await indexes(store, 6, 9)).toEqual([6, 7, 8, 9]);

@@ -7,7 +7,7 @@ import { codeOf, type SuiteFramework } from '../suite-framework.ts';
 import { logCases, readingCases, truncationCases } from './log-cases.ts';
 import { compactionCases, snapshotCases, waitingCases } from './snapshot-cases.ts';
 import { startCases } from './start-cases.ts';
-import { contentOf, type StoreCase, wait } from './store-content.ts';
+import { contentOf, type StoreCase, callOptions } from './store-content.ts';
 
 /** A fresh, empty store, and a way to close and open it again on the same storage. */
 export interface StoreFixture {
@@ -23,13 +23,14 @@ export function logStoreSuite(framework: SuiteFramework, open: () => Promise<Sto
       for (const { name, run } of cases) {
         it(name, async () => {
           const fixture = await open();
-          if (cases !== startCases) await fixture.store.saveHardState({ term: 9, vote: 1, promiseMs: 150 }, wait);
+          if (cases !== startCases)
+            await fixture.store.saveHardState({ term: 9, vote: 1, promiseMs: 150 }, callOptions);
           await run(fixture.store, expect);
           const before = await contentOf(fixture.store);
           const reopened = await fixture.reopen();
           expect(await contentOf(reopened)).toEqual(before);
           await reopened[Symbol.asyncDispose]();
-          expect(await codeOf(reopened.load(wait))).toEqual('STORAGE_CLOSED');
+          expect(await codeOf(reopened.load(callOptions))).toEqual('STORAGE_CLOSED');
         });
       }
     });

@@ -10,9 +10,9 @@ import {
   metaAt,
   receive,
   receivedAt,
-  run,
+  entryRange,
   snapshotAt,
-  wait,
+  callOptions,
   writeSnapshot,
   type StoreCase,
 } from './store-content.ts';
@@ -24,9 +24,9 @@ export const compactionCases: readonly StoreCase[] = [
       run: async (store, expect) => {
         await filledTo(store, 20);
         await snapshotAt(store, 19);
-        await store.compact(firstIndex, wait);
+        await store.compact(firstIndex, callOptions);
         expect(await bounds(store)).toEqual([firstIndex, 20]);
-        const below = store.read({ from: firstIndex - 1, to: 20, maxBytes: 1 }, wait);
+        const below = store.read({ from: firstIndex - 1, to: 20, maxBytes: 1 }, callOptions);
         expect(await codeOf(below)).toEqual('STORAGE_OUT_OF_RANGE');
       },
     }),
@@ -36,7 +36,7 @@ export const compactionCases: readonly StoreCase[] = [
     run: async (store, expect) => {
       await filledTo(store, 10);
       await snapshotAt(store, 5);
-      expect(await codeOf(store.compact(7, wait))).toEqual('STORAGE_OUT_OF_RANGE');
+      expect(await codeOf(store.compact(7, callOptions))).toEqual('STORAGE_OUT_OF_RANGE');
       expect(await bounds(store)).toEqual([1, 10]);
     },
   },
@@ -45,9 +45,9 @@ export const compactionCases: readonly StoreCase[] = [
     run: async (store, expect) => {
       await filledTo(store, 10);
       await snapshotAt(store, 10);
-      await store.compact(11, wait);
+      await store.compact(11, callOptions);
       expect(await bounds(store)).toEqual([11, 10]);
-      await append(store, run(11, 12));
+      await append(store, entryRange(11, 12));
       expect(await indexes(store, 11, 12)).toEqual([11, 12]);
     },
   },
@@ -56,8 +56,8 @@ export const compactionCases: readonly StoreCase[] = [
     run: async (store, expect) => {
       await filledTo(store, 10);
       await snapshotAt(store, 8);
-      await store.compact(9, wait);
-      await store.compact(4, wait);
+      await store.compact(9, callOptions);
+      await store.compact(4, callOptions);
       expect(await bounds(store)).toEqual([9, 10]);
     },
   },
@@ -70,7 +70,7 @@ export const snapshotCases: readonly StoreCase[] = [
       await filledTo(store, 4);
       const timing = { electionTimeoutMs: 300, heartbeatMs: 60 };
       const ref = await writeSnapshot(store, { ...metaAt(4), timing }, [1, 2, 3]);
-      expect((await store.load(wait)).snapshot).toEqual(ref);
+      expect((await store.load(callOptions)).snapshot).toEqual(ref);
       expect([ref.configuration, ref.timing]).toEqual([configuration, timing]);
     },
   },
@@ -89,7 +89,7 @@ export const snapshotCases: readonly StoreCase[] = [
       await filledTo(store, 9);
       await snapshotAt(store, 3);
       await snapshotAt(store, 7);
-      expect((await store.load(wait)).snapshot?.index).toEqual(7);
+      expect((await store.load(callOptions)).snapshot?.index).toEqual(7);
     },
   },
   {
@@ -97,11 +97,11 @@ export const snapshotCases: readonly StoreCase[] = [
     run: async (store, expect) => {
       await filledTo(store, 9);
       for (const end of ['abort', 'dispose'] as const) {
-        const sink = await store.createSnapshot(metaAt(5), wait);
-        await sink.write(Uint8Array.of(1), wait);
+        const sink = await store.createSnapshot(metaAt(5), callOptions);
+        await sink.write(Uint8Array.of(1), callOptions);
         await (end === 'abort' ? sink.abort() : sink[Symbol.asyncDispose]());
       }
-      expect((await store.load(wait)).snapshot).toEqual(null);
+      expect((await store.load(callOptions)).snapshot).toEqual(null);
     },
   },
   {
@@ -110,11 +110,11 @@ export const snapshotCases: readonly StoreCase[] = [
       await filledTo(store, 3);
       const ref = await receive(store, receivedAt(50), [9, 8, 7]);
       expect(await bounds(store)).toEqual([1, 3]);
-      await store.installSnapshot(ref, wait);
+      await store.installSnapshot(ref, callOptions);
       expect(await bounds(store)).toEqual([51, 50]);
-      expect((await store.load(wait)).snapshot).toEqual(ref);
+      expect((await store.load(callOptions)).snapshot).toEqual(ref);
       expect(await contentOfSnapshot(store, ref)).toEqual([9, 8, 7]);
-      await append(store, run(51, 52));
+      await append(store, entryRange(51, 52));
       expect(await indexes(store, 51, 52)).toEqual([51, 52]);
     },
   },
@@ -122,8 +122,8 @@ export const snapshotCases: readonly StoreCase[] = [
     name: 'installs a snapshot idempotently',
     run: async (store, expect) => {
       const ref = await receive(store, receivedAt(5), [9, 8, 7]);
-      await store.installSnapshot(ref, wait);
-      await store.installSnapshot(ref, wait);
+      await store.installSnapshot(ref, callOptions);
+      await store.installSnapshot(ref, callOptions);
       expect(await bounds(store)).toEqual([6, 5]);
     },
   },
@@ -133,8 +133,8 @@ export const snapshotCases: readonly StoreCase[] = [
       await filledTo(store, 9);
       const ref = await receive(store, receivedAt(50), [9, 8, 7]);
       await snapshotAt(store, 8);
-      await store.compact(5, wait);
-      await store.installSnapshot(ref, wait);
+      await store.compact(5, callOptions);
+      await store.installSnapshot(ref, callOptions);
       expect(await bounds(store)).toEqual([51, 50]);
       expect(await contentOfSnapshot(store, ref)).toEqual([9, 8, 7]);
     },
@@ -143,7 +143,7 @@ export const snapshotCases: readonly StoreCase[] = [
     name: 'rejects the installation of a snapshot that was not received',
     run: async (store, expect) => {
       await filledTo(store, 3);
-      expect(await codeOf(store.installSnapshot(receivedAt(50), wait))).toEqual('STORAGE_OUT_OF_RANGE');
+      expect(await codeOf(store.installSnapshot(receivedAt(50), callOptions))).toEqual('STORAGE_OUT_OF_RANGE');
       expect(await bounds(store)).toEqual([1, 3]);
     },
   },
@@ -159,17 +159,17 @@ export const snapshotCases: readonly StoreCase[] = [
     name: 'keeps a snapshot readable while a newer one replaces it',
     run: async (store, expect) => {
       await filledTo(store, 9);
-      const source = await store.openSnapshot(await writeSnapshot(store, metaAt(3), [1, 2]), wait);
+      const source = await store.openSnapshot(await writeSnapshot(store, metaAt(3), [1, 2]), callOptions);
       await snapshotAt(store, 9);
-      await store.compact(10, wait);
-      expect([...(await source.read(0, 10, wait))]).toEqual([1, 2]);
+      await store.compact(10, callOptions);
+      expect([...(await source.read(0, 10, callOptions))]).toEqual([1, 2]);
       await source[Symbol.asyncDispose]();
     },
   },
   {
     name: 'fails to open a snapshot that it does not have',
     run: async (store, expect) => {
-      expect(await codeOf(store.openSnapshot(receivedAt(5), wait))).toEqual('STORAGE_OUT_OF_RANGE');
+      expect(await codeOf(store.openSnapshot(receivedAt(5), callOptions))).toEqual('STORAGE_OUT_OF_RANGE');
     },
   },
 ];
@@ -183,7 +183,7 @@ export const waitingCases: readonly StoreCase[] = [
       const aborted = { signal: controller.signal };
       const outcomes = [
         await codeOf(store.saveHardState({ term: 10, vote: 1, promiseMs: 150 }, aborted)),
-        await codeOf(store.append({ truncateFrom: 0, entries: run(1, 1), commit: 0 }, aborted)),
+        await codeOf(store.append({ truncateFrom: 0, entries: entryRange(1, 1), commit: 0 }, aborted)),
       ];
       expect(outcomes).toEqual(['Error: enough', 'Error: enough']);
       expect(await bounds(store)).toEqual([1, 0]);

@@ -13,7 +13,7 @@ export interface StoreCase {
   readonly run: (store: LogStore, expect: SuiteFramework['expect']) => Promise<void>;
 }
 
-export const wait: { readonly signal: AbortSignal } = { signal: new AbortController().signal };
+export const callOptions: { readonly signal: AbortSignal } = { signal: new AbortController().signal };
 /** More bytes than any case reads. */
 export const unlimited = 1_000_000_000;
 export const configuration: Configuration = configurationOf(
@@ -25,7 +25,7 @@ export const configuration: Configuration = configurationOf(
 );
 
 /** Entries `from..to` of one term, four bytes each. */
-export function run(from: LogIndex, to: LogIndex, term: Term = 1): readonly Entry[] {
+export function entryRange(from: LogIndex, to: LogIndex, term: Term = 1): readonly Entry[] {
   return Array.from({ length: to - from + 1 }, (_, i) => {
     const index = from + i;
     return { index, term, type: 'command', data: Uint8Array.of(term, 0, index >>> 8, index & 255) };
@@ -42,11 +42,11 @@ export function receivedAt(index: LogIndex): SnapshotRef {
 }
 
 export async function append(store: LogStore, entries: readonly Entry[]): Promise<void> {
-  await store.append({ truncateFrom: 0, entries, commit: 0 }, wait);
+  await store.append({ truncateFrom: 0, entries, commit: 0 }, callOptions);
 }
 
 export async function filledTo(store: LogStore, to: LogIndex): Promise<void> {
-  await append(store, run(1, to));
+  await append(store, entryRange(1, to));
 }
 
 export async function writeSnapshot(
@@ -54,11 +54,11 @@ export async function writeSnapshot(
   meta: SnapshotMeta,
   bytes: readonly number[],
 ): Promise<SnapshotRef> {
-  const sink = await store.createSnapshot(meta, wait);
+  const sink = await store.createSnapshot(meta, callOptions);
   for (let at = 0; at < bytes.length; at += 65_536) {
-    await sink.write(Uint8Array.from(bytes.slice(at, at + 65_536)), wait);
+    await sink.write(Uint8Array.from(bytes.slice(at, at + 65_536)), callOptions);
   }
-  const ref = await sink.finish(wait);
+  const ref = await sink.finish(callOptions);
   await sink[Symbol.asyncDispose]();
   return ref;
 }
@@ -68,20 +68,20 @@ export async function snapshotAt(store: LogStore, index: LogIndex): Promise<void
 }
 
 export async function receive(store: LogStore, announced: SnapshotRef, bytes: readonly number[]): Promise<SnapshotRef> {
-  const sink = await store.receiveSnapshot(announced, wait);
+  const sink = await store.receiveSnapshot(announced, callOptions);
   try {
-    await sink.write(Uint8Array.from(bytes), wait);
-    return await sink.finish(wait);
+    await sink.write(Uint8Array.from(bytes), callOptions);
+    return await sink.finish(callOptions);
   } finally {
     await sink[Symbol.asyncDispose]();
   }
 }
 
 export async function contentOfSnapshot(store: LogStore, ref: SnapshotRef): Promise<readonly number[]> {
-  const source = await store.openSnapshot(ref, wait);
+  const source = await store.openSnapshot(ref, callOptions);
   const bytes: number[] = [];
   for (;;) {
-    const chunk = await source.read(bytes.length, 50_000, wait);
+    const chunk = await source.read(bytes.length, 50_000, callOptions);
     if (chunk.byteLength === 0) break;
     for (const byte of chunk) bytes.push(byte);
   }
@@ -90,16 +90,16 @@ export async function contentOfSnapshot(store: LogStore, ref: SnapshotRef): Prom
 }
 
 export async function bounds(store: LogStore): Promise<readonly LogIndex[]> {
-  const { firstIndex, lastIndex } = await store.load(wait);
+  const { firstIndex, lastIndex } = await store.load(callOptions);
   return [firstIndex, lastIndex];
 }
 
 export async function indexes(store: LogStore, from: LogIndex, to: LogIndex): Promise<readonly LogIndex[]> {
-  return (await store.read({ from, to, maxBytes: unlimited }, wait)).map(({ index }) => index);
+  return (await store.read({ from, to, maxBytes: unlimited }, callOptions)).map(({ index }) => index);
 }
 
 export async function terms(store: LogStore, from: LogIndex, to: LogIndex): Promise<readonly Term[]> {
-  return (await store.read({ from, to, maxBytes: unlimited }, wait)).map(({ term }) => term);
+  return (await store.read({ from, to, maxBytes: unlimited }, callOptions)).map(({ term }) => term);
 }
 
 export function plain({ index, term, type, data }: Entry): readonly unknown[] {
@@ -108,9 +108,9 @@ export function plain({ index, term, type, data }: Entry): readonly unknown[] {
 
 /** Everything but the start count and the commit hint, which may differ after a restart. */
 export async function contentOf(store: LogStore): Promise<unknown> {
-  const { identity, commit: _, ...state } = await store.load(wait);
+  const { identity, commit: _, ...state } = await store.load(callOptions);
   const { firstIndex: from, lastIndex: to } = state;
-  const entries = to < from ? [] : await store.read({ from, to, maxBytes: unlimited }, wait);
+  const entries = to < from ? [] : await store.read({ from, to, maxBytes: unlimited }, callOptions);
   const { uuid, clusterId, generation } = identity;
   return { state, identity: { uuid, clusterId, generation }, entries: entries.map(plain) };
 }

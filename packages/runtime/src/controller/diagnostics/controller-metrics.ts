@@ -53,7 +53,7 @@ export function controllerMetrics(
   });
   const stuck = metrics.gauge({
     name: 'k8sop_reconcile_stuck',
-    help: 'Reconciles that ignore their abort signal; their keys are blocked.',
+    help: 'Reconciles that ignore their abort signal, and so block their objects.',
     labels: ['controller'],
   });
   const paused = metrics.gauge({

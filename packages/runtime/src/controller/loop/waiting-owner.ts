@@ -42,7 +42,7 @@ export async function reportWaitingOwner(
 function remedyFor(terminating: readonly KubeObject[]): string {
   const [claim] = terminating.flatMap((child) => claimKeyOf(child) ?? []);
   if (claim === undefined) return finalizerRemedy;
-  return `a volume goes only after its PersistentVolumeClaim ${formatKey(claim)}; if it stays, delete that claim and the workload that uses it, or let .onDelete() do that; the volume's data is then lost unless its reclaim policy is Retain`;
+  return `a volume is deleted only after its PersistentVolumeClaim ${formatKey(claim)}; if it stays, delete that claim and the workload that uses it, or let .onDelete() do that; the volume's data is then lost unless its reclaim policy is Retain`;
 }
 
 function nameOf(child: KubeObject): string {

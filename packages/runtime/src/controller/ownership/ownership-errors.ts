@@ -58,7 +58,7 @@ export function adoptionConflict({ message, cause, details }: RuntimeError, adop
 /** The rejection of an update that `onImmutable` would have answered by deleting a kept child. */
 export function notReplaced(rejection: unknown): unknown {
   if (!isServerStatus(rejection, 422)) return rejection;
-  const fix = `onImmutable never replaces a child that has, or is to get, the annotation ${keepAnnotation}; correct the manifest, or, if the field is immutable and the data may be lost, delete the child yourself`;
+  const fix = `onImmutable never replaces a child if the object or its manifest has the annotation ${keepAnnotation}; correct the manifest, or, if the field is immutable and the data may be lost, delete the child yourself`;
   return new StatusError(`${rejection.message}; ${fix}`, rejection as StatusErrorOptions);
 }
 

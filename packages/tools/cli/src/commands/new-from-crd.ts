@@ -7,10 +7,16 @@ import { messageOf, UsageError } from './command.ts';
 
 type Kind = TypesModule['kinds'][number];
 
+/** The source code of a leader election, and the class that it needs. */
+export interface Election {
+  readonly className: string;
+  readonly expression: string;
+}
+
 /** The files' contents by their paths. @throws UsageError */
 export async function sourcesFromCrd(
   file: string,
-  project: { readonly name: string; readonly election: string; readonly kind: string | undefined },
+  project: { readonly name: string; readonly election: Election; readonly kind: string | undefined },
   warn: (message: string) => void,
 ): Promise<Record<string, string>> {
   const { code, kinds } = await readDocuments(file, warn)
@@ -54,9 +60,9 @@ function sampleOf({ crd, version }: Kind, warn: (message: string) => void): Kube
   return valid ?? first;
 }
 
-function operatorSource({ name }: Kind, project: string, election: string): string {
+function operatorSource({ name }: Kind, project: string, election: Election): string {
   const Class = name === 'Operator' ? 'K8sopOperator' : 'Operator';
-  return `import { ${election.split(/\W/)[1]}, ${Class.replace('K8sop', 'Operator as K8sop')} } from '@k8sop/operator';
+  return `import { ${election.className}, ${Class.replace('K8sop', 'Operator as K8sop')} } from '@k8sop/operator';
 import { ${name} } from './kinds.ts';
 
 // To replace a running operator, keep the names of its Lease, finalizer and children, and add .adoptFrom({ fieldManagers }).
@@ -65,7 +71,7 @@ export const operator = ${Class}.for(${name})
     await ctx.event('Reconciled', \`generation \${ctx.resource.metadata.generation}\`);
   })
   .deployAs('${project}')
-  .withLeaderElection(${election});
+  .withLeaderElection(${election.expression});
 `;
 }
 

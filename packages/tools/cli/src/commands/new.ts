@@ -6,7 +6,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { isDns1035Label, shellWord } from '@k8sop/builders/internal/syntax';
 import { onAllInOne } from './all-in-one.ts';
 import { type Command, onlyOne, type Output, readArguments, UsageError } from './command.ts';
-import { sourcesFromCrd } from './new-from-crd.ts';
+import { type Election, sourcesFromCrd } from './new-from-crd.ts';
 import { dependencyOn, packageRoot, readManifest } from './own-package.ts';
 import {
   type Dependencies,
@@ -260,13 +260,15 @@ function projectReadme(text: string, manual: string): string {
     .replaceAll(/\]\((\.\.\/)+([\w-]+\/)?docs\//g, `](${manual}/`);
 }
 
-function electionOf(name: string, ha: boolean): string {
-  return ha ? `new RaftConfig('${name}').serviceName('${name}-peers')` : `new LeaseElection('${name}')`;
+function electionOf(name: string, ha: boolean): Election {
+  return ha
+    ? { className: 'RaftConfig', expression: `new RaftConfig('${name}').serviceName('${name}-peers')` }
+    : { className: 'LeaseElection', expression: `new LeaseElection('${name}')` };
 }
 
 /** Adds the project's name, and a leader election: with a standby, a bad release causes no outage. */
 function withOwnName(text: string, name: string, ha: boolean): string {
-  const calls = [`.deployAs('${name}')`, `.withLeaderElection(${electionOf(name, ha)})`];
+  const calls = [`.deployAs('${name}')`, `.withLeaderElection(${electionOf(name, ha).expression})`];
   return text
     .replace(
       / Operator,(?=[^;]* from '@k8sop\/operator';)/,

@@ -109,7 +109,7 @@ export class LifecycleReports {
     this.#report('warn', message, { why, command });
   }
 
-  /** An empty replica finds no leader, and nothing is proven while these are silent. It is no warning, because pods start in turn. */
+  /** An empty replica finds no leader, and nothing is proven while these are silent. It is not a warning, because pods start in turn. */
   silentReplicas(silent: readonly NodeId[], responses: Responses): void {
     if (silent.length === 0 || this.#isLedElsewhere(responses)) return;
     const message = 'raft: waiting for the silent replicas';

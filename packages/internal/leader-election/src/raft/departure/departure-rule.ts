@@ -366,6 +366,6 @@ function obstacleOf(facts: DepartureFacts): string {
     if (bestLearner(facts) === undefined) return 'it is the only voter, and no learner responds and has caught up';
     return rejection ?? 'it is the only voter, and the promotion of a learner has not finished';
   }
-  if (status.role === 'leader') return 'it leads, and no other voter has taken over';
+  if (status.role === 'leader') return 'it is the leader, and no other voter has taken over';
   return rejection ?? (status.leaderId === 0 ? 'no leader is known' : 'the leader has not confirmed the removal');
 }

@@ -150,7 +150,7 @@ export class Departure {
     const { goal, problem } = this.#options;
     if (goal.type === 'stop' && outcome.problem !== undefined) {
       problem(
-        `this node stops, and is still a member: ${outcome.problem}. If the others now lack a majority, start this ordinal again`,
+        `this node is stopping, but is still a member: ${outcome.problem}. If the others now lack a majority, start this ordinal again`,
       );
     }
     return outcome;

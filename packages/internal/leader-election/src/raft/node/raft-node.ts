@@ -454,7 +454,10 @@ export class RaftNode implements AsyncDisposable {
     const response = await this.identify(id, identifyLimitMs, this.#stopping.signal);
     const problem = replacementProblem({ uuid, response, hasListedPeers: this.#settings.peers !== undefined });
     if (problem === undefined) return;
-    throw new RaftError('RAFT_CHANGE_REFUSED', `another storage is the member ${this.#podOf(id)}, and ${problem}`);
+    throw new RaftError(
+      'RAFT_CHANGE_REFUSED',
+      `a node with another data directory is already the member ${this.#podOf(id)}, and ${problem}`,
+    );
   }
 
   #podOf(id: NodeId): string {

@@ -280,7 +280,8 @@ class RaftElection implements OpenElection {
     const others = members.filter((member) => role === 'leader' && member.role === 'voter' && member.ordinal !== own);
     const peers = await Promise.all(others.map(({ ordinal }) => node.identify(ordinal + 1, identifyLimitMs)));
     const canOthersWork = peers.some((peer) => peer !== undefined && peer.cannotWork !== true);
-    if (others.length > 0 && !canOthersWork) this.#logger.debug('raft: no voter reaches the API server; leader stays');
+    if (others.length > 0 && !canOthersWork)
+      this.#logger.debug('raft: no voter reaches the API server; keeping the leadership');
     if (!this.#silence.shouldTransfer(this.#ports.clock.nowMs(), { canOthersWork })) return;
     this.#logger.warn('raft: no usable response from the API server; transferring leadership', { error: message });
     await node.transfer('ends');

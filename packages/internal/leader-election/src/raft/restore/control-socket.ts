@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path';
 
 /**
  * Pods with `hostIPC` share `/dev/shm`, and mount their volumes at the same path, so one replica can take the socket of another. A
- * command therefore sends its `storageNameOf` in this header. That name is no secret.
+ * command therefore sends its `storageNameOf` in this header. That name is not secret.
  */
 export const storageHeader = 'k8sop-storage';
 /** The response to a command that names another storage. */

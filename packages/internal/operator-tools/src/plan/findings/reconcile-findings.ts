@@ -34,7 +34,7 @@ export function reconcileFindings({ specs, objects, records, unknowns }: Reconci
   for (const [id, { error, stopped, loop, hasWritten }] of records) {
     if (unknowns.has(id)) continue;
     if (stopped === 'loops' || loop !== undefined) {
-      const summary = loop === undefined ? 'writes again and again without time passing' : describeLoop(loop);
+      const summary = loop === undefined ? 'keeps writing although no time passes' : describeLoop(loop);
       findings.push(note('loops', summary, subjectOf(id)));
     }
     if (error === undefined || stopped !== undefined) continue;

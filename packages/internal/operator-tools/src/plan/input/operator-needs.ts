@@ -109,7 +109,7 @@ function needsOf(spec: DeployedSpec): readonly NeededKind[] {
       need(kind, { required: optional !== true, ...(own === undefined ? {} : { namespaces: own }) }),
     ),
     ...(spec.namespaceSelector === undefined ? [] : [need(Namespace, {})]),
-    // A signer or a user is no object that could be copied.
+    // A signer or a user is not an object that could be copied.
     ...uses
       .filter(({ verbs }) => !verbs.every((verb) => verbsWithoutObject.has(verb)))
       .map(({ kind, names = [] }) => need(kind, { names })),

@@ -236,7 +236,7 @@ class RecoveryCheck<K extends AnyKind> {
     throw failure(`the cluster ends differently:${listed(found[0] ?? [])}${run.logged}`, found[0] ?? []);
   }
 
-  /** This is no error, because the Job may be idempotent. */
+  /** This is not an error, because the Job may be idempotent. */
   #warnOfRepeatedJobs(fault: Fault, description: string, outcome: Outcome): void {
     // A Job that recurs without any fault has different counts at these two times.
     const usual = [...this.#outcomes(resyncCount / 2), ...this.#outcomes(resyncCount)].map(
@@ -319,7 +319,7 @@ function assertWorks({ handlers: { failures, hasSucceeded }, log, logged }: Scen
   throw new RuntimeError('RECOVERY_FAILED', message, { cause: redactError(broken[0]?.error) });
 }
 
-/** This is no error, because a scenario may fail on purpose. */
+/** This is not an error, because a scenario may fail on purpose. */
 function warnOfFailingControllers({ handlers }: ScenarioRun): void {
   const problem = 'checkRecovery: all objects of a controller fail without any fault at the end of the scenario';
   const remedy = 'If that is intended, also leave an object that succeeds';

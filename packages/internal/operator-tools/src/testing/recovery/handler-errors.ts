@@ -21,7 +21,7 @@ export function isProgrammingError(error: unknown): boolean {
   );
 }
 
-/** `fetch` reports an unreachable server and a closed connection with a TypeError, and a body that is no JSON with a SyntaxError. */
+/** `fetch` reports an unreachable server and a closed connection with a TypeError, and a body that is not JSON with a SyntaxError. */
 function isFailedFetch({ name, message, stack = '' }: Error): boolean {
   return message === 'fetch failed' || message === 'terminated' || (name === 'SyntaxError' && stack.includes('undici'));
 }

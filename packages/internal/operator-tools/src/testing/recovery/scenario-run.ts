@@ -336,7 +336,7 @@ export class ScenarioRun implements AsyncDisposable {
       return value;
     }
     if (planned === undefined)
-      throw new RuntimeError('WAIT_TIMEOUT', 'the scenario reads while the operator is held back');
+      throw new RuntimeError('WAIT_TIMEOUT', 'the scenario reads while the operator is paused');
     this.hasReplayed = true;
     return structuredClone(planned.value) as T;
   }

@@ -324,7 +324,7 @@ function declineOf(result: Settled | Error | undefined): string | undefined {
   return errors.find((error) => error !== undefined)?.message;
 }
 
-/** The rejection of a manifest, also as the cause of a handler's own error. A missing object or a conflict is no fault of the manifest. */
+/** The rejection of a manifest, also as the cause of a handler's own error. A missing object or a conflict is not a fault of the manifest. */
 function rejectionIn(error: unknown, depth = 0): Error | undefined {
   if (!(error instanceof Error) || error instanceof TerminalError || depth > maxCauses) return undefined;
   const isRejection =

@@ -72,7 +72,7 @@ export function assertOurs(
   for (const object of objects) {
     const tool = managingTool(object);
     if (tool === undefined) continue;
-    const advice = `${verb} with ${tool}. If it no longer does, remove its marks from the labels, annotations and managedFields:`;
+    const advice = `${verb} with ${tool}. If it no longer does, remove its labels, its annotations and its entries in managedFields:`;
     const commands = unmarkCommands(objects, cluster);
     const caution =
       tool === 'Helm' ? '\nDo not run helm uninstall afterwards, because it can still delete these objects.' : '';

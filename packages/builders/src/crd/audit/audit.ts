@@ -1,8 +1,8 @@
 /**
  * Invariant `whole-schema`: each constraint of a schema is in its CRD, or an error names its path and a remedy.
  *
- * The account compares the schema with the finished conversion, so it also finds what a new converter drops. Every keyword is a
- * constraint, unless it is known to be none. The account changes no CRD, because a stricter CRD would reject stored objects.
+ * The audit compares the schema with the finished conversion, so it also finds what a new converter drops. Every keyword is a
+ * constraint, unless it is known to be none. The audit changes no CRD, because a stricter CRD would reject stored objects.
  */
 import type { ReportCrd } from '../crd-problem.ts';
 import type { StructuralSchema } from '../schema/structural-schema.ts';
@@ -13,7 +13,7 @@ import { lostSettings } from './lost-settings.ts';
 import { remedyFor } from './remedies.ts';
 
 /** Reports one problem for each path at which `converted` lacks a constraint of `schema`. */
-export function account(schema: unknown, converted: StructuralSchema, path: string, reject: ReportCrd): void {
+export function audit(schema: unknown, converted: StructuralSchema, path: string, reject: ReportCrd): void {
   const place = { path, converted, definitions: {}, isMember: false };
   const losses = [...lostRestrictions(schema, place), ...lostSettings(schema, place)];
   // A program defines its kinds before `Operator.for()` can reject an old Node, and Node 20 has no `Map.groupBy`.

@@ -10,7 +10,8 @@ export function checkExclusions(schema: StructuralSchema, path: string, reject: 
   const restrictions = [schema, ...rules.flatMap((rule) => freeForm(rule) ?? [])];
   for (const name of new Set(restrictions.flatMap((restriction) => exclusiveNames(restriction, false)))) {
     if (schema.properties?.[name]?.default !== undefined) {
-      const problem = 'this default is always set, so the API server rejects each choice that excludes the field';
+      const problem =
+        'the API server always sets this default, and so rejects each alternative that excludes the field';
       reject('CRD_DEFAULT', `${path}.${name}`, `${problem}. Make the field optional, and apply the default in code`);
     } else if (isPruned(name, schema)) {
       reject(

@@ -37,5 +37,5 @@ export function remedyFor({ keyword, place: { converted, isMember } }: Loss): st
   if (remedy !== undefined) return remedy;
   if (converted.enum !== undefined) return 'List only the values that meet the restriction';
   if (isMember && converted.type === 'object') return 'Give the members a literal tag, or use withRules(union, cel(…))';
-  return 'Check the value with cel() or .validate(), or set the keyword on a plain type, such as a member that is no object';
+  return 'Check the value with cel() or .validate(), or set the keyword on a plain type, such as a member that is not an object';
 }

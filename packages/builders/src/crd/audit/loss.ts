@@ -1,4 +1,4 @@
-/** A keyword that a CRD lacks, and the place at which the account compares a schema with its CRD. */
+/** A keyword that a CRD lacks, and the place at which the audit compares a schema with its CRD. */
 import type { JsonSchema } from '../schema/schema-marks.ts';
 import type { StructuralSchema } from '../schema/structural-schema.ts';
 
