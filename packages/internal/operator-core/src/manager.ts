@@ -101,7 +101,7 @@ export class Manager {
   }
 
   /**
-   * Where log lines go. Wrap a pino logger in `pinoLogger()`: a raw one loses each field, because it expects them before the message.
+   * Where log lines go. Wrap a pino logger in `pinoLogger()`: pino expects the fields before the message, and would otherwise drop them.
    * @default JSON lines on stdout
    *
    * @example

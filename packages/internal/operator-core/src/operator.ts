@@ -181,8 +181,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   /**
    * Sets the function that cleans up after a deleted object, before the object is gone. It implies `.withFinalizer()`.
    *
-   * The object stays in `Terminating` until the function succeeds, also while the operator is down. A throw keeps the object and backs off,
-   * and `Action.requeue` keeps it and calls the function again. `Action.awaitChange` is an error. After any
+   * The object stays in `Terminating` until the function succeeds, also while the operator is down. If the function throws, k8sop retries it with backoff.
+   * If it returns `Action.requeue`, k8sop calls it again after that delay. `Action.awaitChange` is an error. After any
    * other result, k8sop removes the finalizer.
    *
    * @example
@@ -344,7 +344,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * const operator = Operator.for(WebApp).reconcile(reconcile).owns(ConfigMap).adoptExisting(true);
    *
    * @remarks
-   * Objects that this controller created are always its own.
+   * An object that this controller has created is reclaimed even without adoption.
    */
   adoptExisting(allowed: boolean): this {
     if (typeof allowed === 'boolean') return this.#with({ adoptExisting: allowed });
@@ -744,8 +744,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Sends the operator's log lines to your own `Logger`. Wrap a pino logger in `pinoLogger()`: a raw one loses each field, because it
-   * expects them before the message.
+   * Sends the operator's log lines to your own `Logger`. Wrap a pino logger in `pinoLogger()`: pino expects the fields before the message, and would otherwise drop them.
    *
    * The logger gets each error in the field `err`, after `redactError`.
    * @default JSON lines on stdout
@@ -808,8 +807,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   /**
    * Runs the operator until SIGTERM, SIGINT or `signal`, then drains and resolves. A failing reconcile never stops the operator.
    *
-   * Outside a pod, it changes the cluster of your current kubeconfig. It throws if it would reconcile all objects beside its deployed pods,
-   * unless they hold the Lease that it uses.
+   * Outside a pod, it changes the cluster of your current kubeconfig. If the operator is also deployed there, and both would reconcile
+   * all objects, it throws. If the deployed pods hold the Lease that this process uses, it waits as a standby instead.
    * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`
    *
    * @example
