@@ -75,21 +75,13 @@ describe.each<[string, AnyKind, typeof jobOf]>([
     expect(returned).toEqual([metadata.uid]);
   });
 
-  it('gets a new label and a new deadline, and does not run again', async () => {
-    const withStep = (step: string): KubeObject => {
-      const { metadata, spec, ...manifest } = build('1') as KubeObject & { spec: object };
-      const mutable = {
-        metadata: { ...metadata, labels: { step } },
-        spec: { ...spec, activeDeadlineSeconds: 900 / +step },
-      };
-      return { ...manifest, ...mutable };
-    };
-    await using t = await start(withStep);
+  it('gets a new label, and does not run again', async () => {
+    await using t = await start((step) => ({ ...build('1'), metadata: { name: 'migrate', labels: { step } } }));
     await t.apply(site('1'));
     const { uid } = (await t.until(kind, 'migrate')).metadata;
     await t.apply(site('2'));
     const changed = await t.until(kind, 'migrate', ({ metadata }) => metadata.labels?.['step'] === '2');
-    expect(changed).toMatchObject({ metadata: { uid }, spec: { activeDeadlineSeconds: 450 } });
+    expect(changed.metadata.uid).toBe(uid);
   });
 
   it('is replaced if its manifest has changed', async () => {
@@ -170,4 +162,17 @@ it('fails instead of running a Job again if the API server rejects a mutable fie
   await t.idle();
   expect(returned.at(-1)).toContain('no immutable field of its manifest has changed');
   expect((await t.until(Job, 'migrate')).metadata).toMatchObject({ uid });
+});
+
+it.each([
+  ['updates a mutated Job', Job, jobOf, true],
+  ['replaces a Pod', Pod, podOf, false],
+] as const)('%s for a longer deadline', async (_, kind: AnyKind, build, keepsUid) => {
+  const { spec, ...manifest } = build('1') as KubeObject & { spec: object };
+  await using t = await start((seconds) => ({ ...manifest, spec: { ...spec, activeDeadlineSeconds: +seconds } }));
+  await t.apply(site('60'));
+  const { uid } = (await t.until(kind, 'migrate')).metadata;
+  await t.apply(site('90'));
+  const { metadata } = await t.until(kind, 'migrate', (child) => JSON.stringify(child).includes('Seconds":90'));
+  expect(metadata.uid === uid).toBe(keepsUid);
 });

@@ -26,6 +26,9 @@ describe('ctx.setStatus', () => {
   const status = Type.Partial(Type.Object(fields));
   const Route = customResource({ group: 'example.com', version: 'v1', kind: 'Route', spec: Type.Object({}), status });
 
+  const othersOf = <T extends { controllerName: string }>(parents: readonly T[] = []): T[] =>
+    parents.filter(({ controllerName }) => controllerName !== 'ours');
+
   // Invariant `same-result`.
   it.each([
     ['keeps a field that a later call omits', {}, { phase: 'Ready', message: 'waiting' }],
@@ -61,6 +64,27 @@ describe('ctx.setStatus', () => {
     await t.restart();
     await t.idle();
     expect((await t.get(Route, 'shop'))?.status?.parents).toEqual([...newest, of('ours')]);
+  });
+
+  it('restores its own unchanged entry if another controller has erased it since it was read', async () => {
+    const [ours, theirs] = [
+      { controllerName: 'ours', note: 'accepted' },
+      { controllerName: 'theirs', note: 'accepted' },
+    ];
+    const share = (ctx: HandlerContext<typeof Route>): Promise<void> =>
+      ctx.setStatus({ parents: [...othersOf(ctx.resource.status?.parents), ours] });
+    const reconcile = vi.fn<typeof share>(share);
+    await using t = await testOperator(Operator.for(Route).reconcile(reconcile));
+    await t.apply(Route.manifest('shop', { spec: {} }));
+    await t.idle();
+    reconcile.mockImplementationOnce(async (ctx) => {
+      await t.setStatus(Route, 'shop', { parents: [theirs] });
+      await vi.waitFor(async () => expect((await ctx.get(Route, 'shop'))?.status?.parents).toEqual([theirs]), 30_000);
+      await share(ctx);
+    });
+    await t.restart();
+    await t.idle();
+    expect((await t.get(Route, 'shop'))?.status?.parents).toEqual([theirs, ours]);
   });
 });
 
