@@ -29,6 +29,10 @@ export const rulePairs: readonly (readonly [behaviour: string, pair: Pair, findi
     pair('Deployment', `${pod}.containers.0.ports`, [port], [{ ...port, protocol: '' }]),
   ],
   [
+    'removes a container port with protocol: null',
+    pair('Deployment', `${pod}.containers.0.ports`, [{ ...port, protocol: null }], [{ containerPort: 81 }]),
+  ],
+  [
     "removes a Service's port with protocol: ''",
     pair('Service', 'spec.ports', [{ port: 81, protocol: '' }], undefined),
   ],

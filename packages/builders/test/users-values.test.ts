@@ -230,3 +230,12 @@ describe('.restricted()', () => {
     expect(codesOf(withPod({ securityContext: { sysctls: [{ name, value: '1' }] } }).restricted())).toEqual([]);
   });
 });
+
+it("omits the volume of a claim for '', because an apply of it fails once the claim is bound", () => {
+  expect(new PersistentVolumeClaim('data', '1Gi').volumeName('').toJSON().spec).not.toHaveProperty('volumeName');
+});
+
+it("uses the namespace of a service account's builder for ''", () => {
+  const binding = new RoleBinding('a').role('a').serviceAccount(new ServiceAccount('a').namespace('team'), '');
+  expect(binding.toJSON().subjects).toMatchObject([{ namespace: 'team' }]);
+});

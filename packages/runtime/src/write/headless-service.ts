@@ -31,8 +31,8 @@ export async function assertNotHeadless<T extends KubeObject>(
   if (live === undefined || valueAt(asJson(live), ['spec', 'clusterIP']) !== 'None') return;
   const field = 'spec.clusterIP';
   const message =
-    'may not change once set: the Service is headless, and the manifest no longer has clusterIP: None; ' +
-    'set it again, or recreate the Service to give it an address';
+    'may not change once set: the Service is headless, and the manifest lacks clusterIP: None; ' +
+    'set it, or recreate the Service to give it an address';
   const problem = `Service "${live.metadata.name}" is invalid: ${field}: ${message}`;
   throw new StatusError(problem, { code: 422, reason: 'Invalid', details: { causes: [{ field, message }] } });
 }

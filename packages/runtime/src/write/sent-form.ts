@@ -42,14 +42,18 @@ function sentContainer(container: JsonObject, live: LiveField): JsonObject {
   return withoutEmptiedStructs(withProtocols(container), live);
 }
 
-/** The server records a port with `protocol: ''` under that key, but stores it as TCP. Each later apply would add the port again. */
+/** The server records a port with `protocol: ''` or `null` under that key, but stores it as TCP. Each later apply would add the port again. */
 function withProtocols(holder: JsonObject): JsonObject {
   const { ports } = holder;
-  if (!Array.isArray(ports) || !ports.some((port) => port?.protocol === '')) return holder;
-  const filled = ports.map((port) => (port?.protocol === '' ? { ...port, protocol: 'TCP' } : port));
+  if (!Array.isArray(ports) || !ports.some(hasEmptyProtocol)) return holder;
+  const filled = ports.map((port) => (hasEmptyProtocol(port) ? { ...port, protocol: 'TCP' } : port));
   const keys = filled.map((port) => `${port?.port ?? port?.containerPort}/${port?.protocol ?? 'TCP'}`);
   const hasDuplicate = new Set(keys).size < keys.length; // which an apply would reject
   return hasDuplicate ? holder : { ...holder, ports: filled };
+}
+
+function hasEmptyProtocol(port: JsonValue): boolean {
+  return isObject(port) && (port['protocol'] === '' || port['protocol'] === null);
 }
 
 /** The server removes a struct that an apply empties. The next apply would add the `{}` and restart the pods, so it sends `null`. */

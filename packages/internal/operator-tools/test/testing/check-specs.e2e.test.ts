@@ -292,6 +292,21 @@ describe('budget', { timeout: 60_000 }, () => {
     expect(report.fieldsNotVaried).toEqual([]);
   });
 
+  it('is spent first on a field that has shown no effect, so that the report names it', async () => {
+    const amount = Type.Optional(Type.Integer());
+    const spec = Type.Object({ a: amount, b: amount, c: amount });
+    const Pool = customResource({ group: 'example.com', version: 'v1', kind: 'Pool', spec });
+    const operator = Operator.for(Pool)
+      .owns(ConfigMap)
+      .reconcile(async (ctx) => {
+        const { a, c } = ctx.resource.spec;
+        await ctx.apply(new ConfigMap(ctx.name).data('amounts', `${a} ${c}`));
+      });
+    const report = await checkSpecs(operator, Pool.manifest('main', { spec: {} }), { budget: 5 });
+    expect(report.omitted).not.toEqual([]);
+    expect(report.fieldsWithoutEffect).toEqual(['spec.b']);
+  });
+
   it('rejects a budget that is not a number of runs', async () => {
     await expect(check(ignoring, 'spec.size', { budget: -1 })).rejects.toThrow('checkSpecs: budget is -1');
   });

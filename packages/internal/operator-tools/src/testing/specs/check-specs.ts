@@ -149,14 +149,28 @@ export async function checkSpecs<K extends AnyKind>(
     if (verdict !== 'rejected') checked.push({ ...change, ...verdict });
   };
   const planned = changes.filter(({ field }) => isWanted(field));
-  const omitted = new Set(inTurns(planned, ({ field }) => field, seed).slice(budget));
-  const cases = planned.filter((change) => !omitted.has(change));
-  await runCases({ check: 'checkSpecs', cases, nameOf: ({ field }) => field, run }, calledMs);
+  const omitted = new Set(planned);
+  const runInPlannedOrder = (chosen: readonly SpecChange[]): Promise<void> => {
+    for (const change of chosen) omitted.delete(change);
+    const cases = planned.filter((change) => chosen.includes(change));
+    return runCases({ check: 'checkSpecs', cases, nameOf: ({ field }) => field, run }, calledMs);
+  };
+  if (planned.length <= budget) await runInPlannedOrder(planned);
+  else {
+    // Each field gets one change. The rest of the budget goes first to the fields that have shown no effect, so that the report can name them.
+    const order = inTurns(planned, ({ field }) => field, seed);
+    const firstCount = Math.min(budget, new Set(planned.map(({ field }) => field)).size);
+    await runInPlannedOrder(order.slice(0, firstCount));
+    const hasShownEffect = ({ field }: SpecChange): boolean =>
+      checked.some((change) => change.hasEffect && selects(field, change.field, fieldSeparator));
+    const rest = order.slice(firstCount).toSorted((a, b) => Number(hasShownEffect(a)) - Number(hasShownEffect(b)));
+    await runInPlannedOrder(rest.slice(0, budget - firstCount));
+  }
   if (omitted.size > 0 && options.budget === undefined) {
     const remedy = 'pass { budget: Infinity } to run all, or a number to accept a sample';
     warn(
       'K8SOP_SAMPLED_CHANGES',
-      `checkSpecs tried a sample of ${cases.length} of ${planned.length} changes; ${remedy}`,
+      `checkSpecs tried a sample of ${planned.length - omitted.size} of ${planned.length} changes; ${remedy}`,
     );
   }
   return reportOf(
