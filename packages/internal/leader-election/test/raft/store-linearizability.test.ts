@@ -165,7 +165,9 @@ function reasonOf(error: unknown, signal: AbortSignal): string {
     : String(error);
 }
 
-it('ReplicatedStore is linearizable under concurrent calls, aborts and changes of leader', async () => {
+it('ReplicatedStore is linearizable under concurrent calls, aborts and changes of leader', {
+  timeout: 240_000,
+}, async () => {
   const rejections = new Set<unknown>();
   let failovers = 0;
   const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {

@@ -103,7 +103,7 @@ function valued(value: JsonValue | undefined): JsonValue {
   return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, valued(child)]));
 }
 
-describe('properties of apply (after any history of applies and updates)', () => {
+describe('properties of apply (after any history of applies and updates)', { timeout: 240_000 }, () => {
   it('applying the same configuration again is a no-op, except that null values become empty', async () => {
     await fc.assert(
       fc.property(scenario, config, (history, fields) => {

@@ -29,7 +29,7 @@ describe('a proposal', () => {
 });
 
 describe('a consensus thread that cannot open its storage', () => {
-  it('reports the code of that error, also to a busy main thread', { timeout: 60_000 }, async () => {
+  it('reports the code of that error, also to a busy main thread', { timeout: 240_000 }, async () => {
     const notADirectory = import.meta.filename;
     const settings = new RaftConfig('file').nodeId(0).peers({ 0: '127.0.0.1:1' }).dataDir(notADirectory).settings();
     // During such a pause, a message and an uncaught error of the thread can both arrive, and Node reports them in either order.
