@@ -581,6 +581,30 @@ describe('a restarted container', () => {
     await Promise.all([a.stop(), b.stop()]);
   });
 
+  it('lets a standby win that may not watch the Lease', async () => {
+    const scene = new Scene();
+    const watch = (): Promise<never> => Promise.reject(new Error('forbidden'));
+    const client = { ...scene.api.client, watch } as unknown as KubeClient;
+    await scene.abandonedBy('a_lock_old');
+    const b = await scene.candidate(client);
+    await scene.clock.advanceAsync(100);
+    const a = scene.restarted(client);
+    await scene.clock.advanceAsync(5_000);
+    expect([a.election.gate.current, b.election.gate.current?.term]).toEqual([undefined, 8]);
+    await Promise.all([a.stop(), b.stop()]);
+  });
+
+  it('does not release a restored copy of the Lease, whose successor may still lead', async () => {
+    const scene = new Scene();
+    await scene.abandonedBy('b_lock_alive');
+    const a = scene.restarted();
+    await scene.clock.advanceAsync(100);
+    scene.api.edit({ spec: { holderIdentity: 'a_lock_old', leaseDurationSeconds: 15, leaseTransitions: 6 } });
+    await scene.clock.advanceAsync(10_000);
+    expect([a.election.gate.current, scene.api.stored?.spec?.holderIdentity]).toEqual([undefined, 'a_lock_old']);
+    await a.stop();
+  });
+
   it.each(['a_otherlock_old', 'a_old', 'b_lock_old'])('waits until the Lease of %s has expired', async (holder) => {
     const scene = new Scene();
     await scene.abandonedBy(holder);

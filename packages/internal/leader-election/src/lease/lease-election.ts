@@ -181,7 +181,8 @@ export class OpenLeaseElection implements OpenElection {
       this.#thread?.beginRound();
       const result = await this.#enqueue(() => this.#attempt());
       if (result?.type === 'predecessor-released') {
-        await this.#sleep(standbyHeadStartMs);
+        const noticedWithinMs = (await this.#record.canWatch()) ? 0 : this.#timing.attemptEveryMs;
+        await this.#sleep(noticedWithinMs + standbyHeadStartMs);
         continue;
       }
       if (this.#held === undefined) void this.#watchRelease();

@@ -123,15 +123,31 @@ export class LeaseRecord {
    * @throws any error of the request, for example if the role does not grant `watch`.
    */
   async released(signal: AbortSignal): Promise<boolean> {
-    const { client, namespace, name } = this.#options;
     const { resourceVersion } = this.#seen ?? {};
     if (resourceVersion === undefined) return false;
-    const scope = { namespace, fieldSelector: `metadata.name=${name}` };
-    const stream = await client.watch(leases, { ...scope, resourceVersion, timeoutSeconds: watchSeconds, signal });
-    for await (const events of stream) {
+    for await (const events of await this.#watch(resourceVersion, signal)) {
       if (events.some((event) => event.type === 'MODIFIED' && isFree(event.object))) return true;
     }
     return false;
+  }
+
+  /** Whether a watch of the Lease works. The replicas share one role, so a standby's watch then works too. */
+  async canWatch(): Promise<boolean> {
+    const opened = new AbortController();
+    try {
+      await this.#limited((limit) => this.#watch('0', AbortSignal.any([limit, opened.signal])));
+      return true;
+    } catch {
+      return false;
+    } finally {
+      opened.abort();
+    }
+  }
+
+  #watch(resourceVersion: string, signal: AbortSignal) {
+    const { client, namespace, name } = this.#options;
+    const scope = { namespace, fieldSelector: `metadata.name=${name}` };
+    return client.watch(leases, { ...scope, resourceVersion, timeoutSeconds: watchSeconds, signal });
   }
 
   /** Undefined: nothing was written. */
@@ -151,10 +167,11 @@ export class LeaseRecord {
     return this.#term;
   }
 
-  /** For a Lease that is not ours. */
+  /** For a Lease that is not ours. One with an earlier term is a restored copy, and the latest holder may be alive. */
   #isHolderDead({ spec }: LeaseObject): boolean {
     const { predecessorPrefix } = this.#options;
-    return predecessorPrefix !== undefined && spec?.holderIdentity?.startsWith(predecessorPrefix) === true;
+    const isLatest = (spec?.leaseTransitions ?? 0) === this.#term;
+    return isLatest && predecessorPrefix !== undefined && spec?.holderIdentity?.startsWith(predecessorPrefix) === true;
   }
 
   /** Acquiring it instead would let a container in a crash loop keep the Lease from a healthy standby. */
