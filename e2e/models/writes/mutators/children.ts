@@ -58,7 +58,7 @@ export const children = {
     kind: ConfigMap,
     sizeAt: '/data/size',
     flagAt: '/data/flag',
-    content: ({ size, flag }) => ({ data: { size: `${size}`, flag: flag?.toString() } }),
+    content: ({ size, flag }) => ({ data: { size: `${size}`, ...(typeof flag === 'boolean' && { flag: `${flag}` }) } }),
   },
   Knob: {
     kind: Knob,

@@ -1,6 +1,15 @@
 // Invariant `resolved-effect`.
 import { ConfigMap, Namespace, PersistentVolumeClaim, RoleBinding, Secret } from '@k8sop/builders';
-import { type AnyKind, customResource, type HandlerContext, kindsIn, Operator, Predicate, Type } from '@k8sop/operator';
+import {
+  Action,
+  type AnyKind,
+  customResource,
+  type HandlerContext,
+  kindsIn,
+  Operator,
+  Predicate,
+  Type,
+} from '@k8sop/operator';
 import type { OperatorTest } from '@k8sop/operator/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { freezeWatch, Site, site } from '../children/child-fixtures.ts';
@@ -112,6 +121,18 @@ describe('ctx.delete of an object that is not a child', () => {
     expect(reports[0]?.left?.map(({ summary }) => summary)).toEqual(left);
   });
 
+  it("takes the namespace '' for that of the reconciled object, as a builder does", async () => {
+    const operator = base.reconcile(async (ctx) => {
+      await ctx.apply(binding.namespace(''));
+      await ctx.delete(RoleBinding, 'readers', { namespace: '' });
+      return Action.awaitChange();
+    });
+    await using t = await testOperator(operator);
+    await t.apply(site());
+    await t.idle();
+    expect(t.writes()).toContainEqual(expect.stringMatching(/^delete rolebindings.* default\/readers/));
+  });
+
   it('costs no request outside a cleanup if the cache lacks the object', async () => {
     await using t = await testOperator(base.reconcile((ctx) => ctx.delete(PersistentVolumeClaim, 'data')));
     await t.idle();
@@ -202,7 +223,7 @@ it.each([
       .reconcile(async (ctx) => ended.resolve(await outcomeOf(ctx.apply(manifest)))),
   );
   await t.apply(site());
-  expect(await ended.promise).toContain(`the key "password" in ${field} of ${kind} login has no value`);
+  expect(await ended.promise).toContain('the key "password" has no value');
 });
 
 it('a new CRD reconciles no object that .where() has always rejected', async () => {

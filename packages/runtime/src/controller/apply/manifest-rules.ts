@@ -13,7 +13,7 @@
  * (`write/kept-replicas.ts`), and the values of a Secret (`write/erased-data.ts`, `write/overwritten-data.ts`). `child-plan.ts` decides
  * where a child may be.
  */
-import { assertNoEmptyNames, assertNoSpreadIn } from '@k8sop/builders/internal';
+import { assertKeysHaveValues, assertNoEmptyNames, assertNoSpreadIn } from '@k8sop/builders/internal';
 import type { SharedInformers } from '../../cache/shared-informers.ts';
 import { RuntimeError } from '../../errors.ts';
 import { assertFieldsAwaited } from '../../object/assert-awaited.ts';
@@ -36,7 +36,6 @@ import { canReference } from '../ownership/child-ownership.ts';
 import { cronJobNameProblem } from './cron-job-name.ts';
 import { enforceEgress } from './enforce-egress.ts';
 import { withGrantLists, withoutAggregatedRules } from './grant-lists.ts';
-import { assertKeysHaveValues } from './missing-value.ts';
 import type { SecretKeys } from './secret-keys.ts';
 import type { SharedNames } from './shared-names.ts';
 import { withoutStringData } from './string-data.ts';
@@ -78,7 +77,7 @@ export const checksOfGiven: readonly GivenCheck[] = [
   // Code: a spread builder has no fields.
   (manifest, { isBuilt }) => isBuilt || assertNoSpreadIn(manifest),
   // Harm: the stored value may have no other copy.
-  (manifest, { isBuilt }) => isBuilt || assertKeysHaveValues(manifest),
+  (manifest) => hasKeys(manifest) && assertKeysHaveValues(`ctx.apply() of a ${manifest.kind}`, manifest),
   // Harm: empty `resourceNames` grant every object.
   (manifest) => assertNoEmptyNames(manifest, manifest),
 ];
@@ -112,6 +111,10 @@ export const rulesOfStored: readonly StoredRule[] = [
   ({ kind, desired }, stored, { writer, write }) => enforceEgress(writer, { kind, desired, stored }, write),
   warnOfCronJobName,
 ];
+
+function hasKeys({ apiVersion, kind }: KubeObject): boolean {
+  return apiVersion === 'v1' && (kind === 'Secret' || kind === 'ConfigMap');
+}
 
 /** Applying the value would overwrite a "true" that someone else has set. */
 function withoutFalseKeep(desired: KubeObject): KubeObject {

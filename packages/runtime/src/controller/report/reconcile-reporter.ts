@@ -172,12 +172,14 @@ function reportedRead({ kind: { apiVersion, kind }, namespace, name }: EmptyRead
   return { ...read, summary: `any matching ${kind}${isElsewhere ? ` in ${read.namespace}` : ''}` };
 }
 
-/** Each object once, and none that a later call has deleted. */
+/** Each object once, and none that a call has deleted, by itself or with its Namespace. */
 function stillLeft(left: readonly LeftObject[], written: readonly WrittenObject[]): readonly LeftObject[] {
   const idOf = (object: LeftObject | WrittenObject): string => `${object.kind} ${formatKey(object)}`;
   const byId = new Map(left.map((object) => [idOf(object), object]));
-  for (const object of written) if (object.action === 'deletes') byId.delete(idOf(object));
-  return [...byId.values()];
+  const deleted = new Set(written.filter(({ action }) => action === 'deletes').map(idOf));
+  return [...byId.values()].filter(
+    (object) => !deleted.has(idOf(object)) && !deleted.has(`Namespace ${object.namespace}`),
+  );
 }
 
 function reportedLeft({ reason, ...object }: LeftObject, key: string): ReportedLeft {
