@@ -75,6 +75,27 @@ describe('ctx.setStatus', () => {
     expect((await t.get(Route, 'shop'))?.status?.parents).toEqual([...newest, of('ours')]);
   });
 
+  it('does not mistake its own earlier call for the write of another controller', async () => {
+    const theirs = { controllerName: 'theirs', note: 'accepted' };
+    const stored: unknown[] = [];
+    let note = 'first';
+    const operator = Operator.for(Route).reconcile(async (ctx) => {
+      await ctx.setStatus({ phase: 'Working' });
+      await ctx.setStatus({ parents: [{ controllerName: 'ours', note }, theirs] });
+      await ctx.setStatus({ phase: 'Done' });
+      stored.push((await t.get(Route, 'shop'))?.status?.parents);
+    });
+    await using t = await testOperator(operator);
+    await t.apply(Route.manifest('shop', { spec: {} }));
+    for (note of ['first', 'first', 'second', 'second']) {
+      await t.idle();
+      stored.length = 0;
+      await t.restart();
+      await t.idle();
+      expect(stored[0]).toEqual([{ controllerName: 'ours', note }, theirs]);
+    }
+  });
+
   it('restores its own unchanged entry if another controller has erased it since it was read', async () => {
     const [ours, theirs] = [
       { controllerName: 'ours', note: 'accepted' },
