@@ -94,7 +94,7 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
     expect(await api.get(pathOf(ConfigMap, 'kept'))).toEqual(before);
   });
 
-  it('applies a CRD and an object of it from one spec without a restart, and prunes both', async () => {
+  it('applies a CRD and an object of it from one spec without a restart, and prunes only the object', async () => {
     await using _running = launch();
     const crd = JSON.parse(
       JSON.stringify(Gadget.crd()).replaceAll('gadgets.example.com', 'late.example.com'),
@@ -103,14 +103,11 @@ describe('kindsIn on a real control plane', { timeout: 180_000 }, () => {
     await put(Bundle, bundle('crd', [crd, manifestOf(late, 'one')]));
     await appears(pathOf(late, 'one'));
     await put(Bundle, bundle('crd', []));
-    await vi.waitFor(
-      async () =>
-        expect(await api.get(pathOf(Bundle, 'crd'))).not.toHaveProperty(['metadata', 'annotations', inventoryName]),
-      patience,
-    );
-    expect(
-      await api.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gadgets.late.example.com'),
-    ).toBeUndefined();
+    await disappears(pathOf(late, 'one'));
+    const crdPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gadgets.late.example.com';
+    expect((await api.get(crdPath))?.metadata).not.toHaveProperty('deletionTimestamp');
+    await api.delete(pathOf(Bundle, 'crd'));
+    await disappears(crdPath);
   });
 
   it('updates a copy whenever the referenced object changes, long before the periodic requeue', async () => {

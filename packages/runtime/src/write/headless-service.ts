@@ -16,7 +16,9 @@ export function dropsClusterIP<T extends KubeObject>(request: ApplyRequest<T>, l
   const { desired, subresource } = request;
   if (live === undefined || desired.kind !== 'Service' || desired.apiVersion !== 'v1' || subresource) return false;
   const specField = (...path: string[]): unknown => valueAt(asJson(desired), ['spec', ...path]);
-  if (specField('clusterIP') || specField('clusterIPs', '0') || specField('type') === 'ExternalName') return false;
+  if (specField('clusterIP') || specField('clusterIPs', '0')) return false;
+  // For the other types the API server decides, and it also checks their node ports, which a dry run of a successor does not.
+  if ((specField('type') || 'ClusterIP') !== 'ClusterIP') return false;
   const { own, others } = ['spec', 'clusterIP'].reduce(fieldOf, liveRoot(live, request));
   return own !== undefined && others.length === 0;
 }
