@@ -40,3 +40,14 @@ it('still aborts a request that hangs after a block', async () => {
   await clock.advanceAsync(23_333);
   expect(await result).toContain('did not respond');
 });
+
+it('aborts a hung request soon after its limit although the event loop runs only once a second', async () => {
+  const clock = new ManualClock();
+  const busy: Clock = {
+    ...blockedUntil(0, clock),
+    setTimer: (delayMs, callback) => clock.setTimer(Math.ceil(delayMs / 1_000) * 1_000, callback),
+  };
+  const result = respondAfter(60_000, clock, busy);
+  await clock.advanceAsync(60_000);
+  expect(await result).toBe('the API server did not respond within 3333 ms, at 4000');
+});

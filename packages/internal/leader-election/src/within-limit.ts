@@ -1,8 +1,11 @@
 /** A timeout for requests to the API server that must not block what comes after them. */
 import { type Clock, isRuntimeError, isStatusError, RuntimeError, type Timer } from '@k8sop/runtime';
 
-/** A blocked event loop reads no response. So the limit passes in steps, and a block of any length uses up only one. */
-const steps = 10;
+/**
+ * A blocked event loop reads no response. So this last part of the limit has a timer of its own, which begins only after a block has ended.
+ * With more timers than two, each short block would lengthen the limit.
+ */
+const lastShare = 0.1;
 
 /** @param work should end when its signal aborts, which it does after the limit. @throws RuntimeError `API_UNREACHABLE` then. */
 export async function withinLimit<T>(
@@ -10,14 +13,12 @@ export async function withinLimit<T>(
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const limit = new AbortController();
-  const wait = (remainingMs: number): Timer => {
-    const stepMs = Math.min(remainingMs, Math.ceil(limitMs / steps));
-    return clock.setTimer(stepMs, () => {
-      if (remainingMs > stepMs) timer = wait(remainingMs - stepMs);
-      else limit.abort(new RuntimeError('API_UNREACHABLE', `the API server did not respond within ${limitMs} ms`));
-    });
-  };
-  let timer = wait(limitMs);
+  const abort = (): void =>
+    limit.abort(new RuntimeError('API_UNREACHABLE', `the API server did not respond within ${limitMs} ms`));
+  const lastMs = Math.ceil(limitMs * lastShare);
+  let timer: Timer = clock.setTimer(limitMs - lastMs, () => {
+    timer = clock.setTimer(lastMs, abort);
+  });
   try {
     return await work(limit.signal);
   } finally {
