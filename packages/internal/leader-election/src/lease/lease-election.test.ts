@@ -470,6 +470,18 @@ describe('an election by a Lease object', () => {
     await a.stop();
   });
 
+  it('starts its terms anew after the deletion of a Lease whose term cannot rise', async () => {
+    const scene = new Scene();
+    await scene.abandonedBy('other');
+    scene.api.edit({ spec: { leaseTransitions: 2 ** 31 - 1 } });
+    const a = await scene.candidate();
+    await scene.clock.advanceAsync(1_000);
+    scene.api.stored = undefined;
+    await scene.clock.advanceAsync(20_000);
+    expect(a.election.gate.current?.term).toBe(1);
+    await a.stop();
+  });
+
   it('names the status code of a rejected request in its readiness', async () => {
     const scene = new Scene();
     scene.api.outage = new StatusError('please try again later', { code: 429, reason: 'TooManyRequests' });

@@ -236,7 +236,7 @@ export class OpenLeaseElection implements OpenElection {
     this.#held = undefined;
     if (!stopped) {
       this.#logger.warn(
-        'lease: not released, because an aborted write may still be applied; standbys wait until it expires',
+        'lease: not released, because an aborted write may still be applied; standbys wait until it expires, or until this container restarts',
       );
       return false;
     }
@@ -281,7 +281,9 @@ export class OpenLeaseElection implements OpenElection {
       if (result.type === 'held') this.#won(result.held);
       else if (result.type === 'standby') this.#lost();
       else
-        this.#logger.info('lease: released on behalf of a crashed process of this pod', { holder: result.predecessor });
+        this.#logger.info('lease: released on behalf of an earlier process of this pod', {
+          holder: result.predecessor,
+        });
       return result;
     } catch (error) {
       if (this.#stop.signal.aborted) return undefined;

@@ -5,7 +5,8 @@
  * So two never act together, and wall clocks are never compared. If a user deletes or empties the Lease, the holder may still
  * be acting, so others wait just as long. The exception is a candidate that starts after a deletion and never saw the Lease.
  *
- * Only a holder's proven death shortens the wait: its successor in the same pod releases the Lease for it.
+ * Only a holder's proven death shortens the wait: its successor in the same pod releases the Lease for it. A new process cannot tell
+ * that Lease from an old copy which a user has restored since the last renewal, so that is a second exception.
  */
 import { type Clock, isStatusError, type KubeClient, type KubeObject, type ResourceKind } from '@k8sop/runtime';
 import { isOvertaken } from '@k8sop/runtime/internal';
@@ -17,6 +18,8 @@ import { type LeaseTiming, leaseTiming } from './lease-timing.ts';
 const releasedSeconds = 1;
 const releasedSpec: LeaseSpec = { holderIdentity: '', leaseDurationSeconds: releasedSeconds };
 const watchSeconds = 300;
+/** `leaseTransitions` is an int32. No term can follow this one, so it is not remembered, and a deletion of the Lease starts anew. */
+const lastTerm = 2 ** 31 - 1;
 
 interface LeaseSpec {
   readonly holderIdentity?: string;
@@ -163,7 +166,7 @@ export class LeaseRecord {
   }
 
   #noteTerm(lease: LeaseObject | undefined): number {
-    this.#term = Math.max(this.#term, lease?.spec?.leaseTransitions ?? 0);
+    this.#term = Math.max(this.#term === lastTerm ? 0 : this.#term, lease?.spec?.leaseTransitions ?? 0);
     return this.#term;
   }
 

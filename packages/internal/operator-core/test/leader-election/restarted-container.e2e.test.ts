@@ -27,7 +27,7 @@ describe.runIf(process.platform === 'linux')('on Linux', { timeout: 120_000 }, (
 
     const failingLists = cluster.api.inject({ verb: 'list', resource: 'namespaces' }, { status: 500 });
     const restarted = start(cluster, pod);
-    await restarted.logged(({ msg }) => msg === 'lease: released on behalf of a crashed process of this pod');
+    await restarted.logged(({ msg }) => msg === 'lease: released on behalf of an earlier process of this pod');
     failingLists.remove();
     await restarted.leads();
     expect(await cluster.get(leasePath)).toMatchObject({ spec: { leaseTransitions: 2 } });
