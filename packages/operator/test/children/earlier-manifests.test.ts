@@ -31,6 +31,17 @@ describe('a service account', { timeout: 60_000 }, () => {
     },
   );
 
+  it.each([
+    ['serviceAccountName', '', undefined],
+    ['serviceAccount', 'own', 'own'],
+  ])('is reverted after a hand edit if the manifest has %s: %j', async (field, value, wanted) => {
+    const manifest = () => web(undefined).merge(withPod({ [field]: value }));
+    await using t = await testOperator(applying(manifest).owns(Deployment), options);
+    await after(t, site());
+    await after(t, withPod({ serviceAccountName: 'admin', serviceAccount: 'admin' }));
+    expect((await t.get(Deployment, 'web'))?.spec?.template.spec?.serviceAccountName).toBe(wanted);
+  });
+
   it('is removed although only the metadata of the workload is cached', async () => {
     await using t = await testOperator(applying(web).owns({ kind: Deployment, metadataOnly: true }), options);
     await after(t, site('powerful'));

@@ -28,12 +28,14 @@ export function sentForm<T extends KubeObject>(request: ApplyRequest<T>, live: T
   const livePod = path.reduce(fieldOf, root);
   // Admission may fill in an empty account when it creates a Job or a Pod. Only a stored hash tells that from a changed manifest.
   const mayEmptyAccount = live !== undefined && (!runsOnce(live) || hashToStore(request, live) !== undefined);
+  const decidesAccount = (pod: JsonObject): boolean =>
+    live !== undefined && setsAccount(pod, livePod, mayEmptyAccount) && !keepsForeignAccount(pod, livePod, request);
   const corrected = changedAt(desired, path, (pod) => ({
     ...pod,
     ...changedItems(pod, livePod, 'containers', sentContainer),
     ...changedItems(pod, livePod, 'initContainers', sentContainer),
     ...changedItems(pod, livePod, 'volumes', withoutDefaultSource),
-    ...(live !== undefined && setsAccount(pod, livePod, mayEmptyAccount) && accountFields(pod, livePod)),
+    ...(decidesAccount(pod) && accountFields(pod, livePod)),
   }));
   return changedAt(corrected, ['spec'], (spec) => withoutEmptiedStructs(spec, fieldOf(root, 'spec')));
 }
@@ -84,16 +86,27 @@ function withoutDefaultSource(volume: JsonObject, live: LiveField): JsonObject {
 
 /**
  * Whether the manifest decides the service account without naming one in `serviceAccountName`. It does so if it drops an account that we
- * have applied, empties the name, or uses the deprecated `serviceAccount`. An account that another manager or a webhook has set stays.
+ * have applied, empties the name, or uses the deprecated `serviceAccount`. An account that a webhook has set for an omitted name stays.
  */
 function setsAccount(pod: JsonObject, live: LiveField, mayEmptyAccount: boolean): boolean {
   const [name, alias] = [fieldOf(live, 'serviceAccountName'), fieldOf(live, 'serviceAccount')];
-  // An update owns both fields. If it still owns only the alias, we have taken the name from it since.
-  const isForeign = name.others.length > 0 || alias.others.some(({ operation }) => operation === 'Apply');
-  if (pod['serviceAccountName'] || isForeign) return false;
+  if (pod['serviceAccountName']) return false;
   if (pod['serviceAccount']) return true;
   const isOmitted = pod['serviceAccountName'] === undefined && pod['serviceAccount'] === undefined;
   return isOmitted ? (name.own ?? alias.own) !== undefined : mayEmptyAccount;
+}
+
+/** An account that another manager has set stays, unless the manifest takes one of its fields from that manager anyway. */
+function keepsForeignAccount(
+  pod: JsonObject,
+  live: LiveField,
+  { onConflict }: Pick<ApplyRequest<KubeObject>, 'onConflict'>,
+): boolean {
+  const conflictsOn = (field: string): boolean => pod[field] !== undefined && fieldOf(live, field).others.length > 0;
+  if (onConflict !== 'yield' && ['serviceAccountName', 'serviceAccount'].some(conflictsOn)) return false;
+  const [name, alias] = [fieldOf(live, 'serviceAccountName'), fieldOf(live, 'serviceAccount')];
+  // An update owns both fields. If it still owns only the alias, we have taken the name from it since.
+  return name.others.length > 0 || alias.others.some(({ operation }) => operation === 'Apply');
 }
 
 /**
