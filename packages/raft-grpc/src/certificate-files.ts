@@ -102,7 +102,7 @@ export class CertificateFiles {
       const next = checked(this.#files, found);
       this.#suspect = undefined;
       const { cert, key, ca } = this.#found;
-      if (next.cert.equals(cert) && next.key.equals(key) && next.ca.equals(ca)) return;
+      if (next.cert.equals(cert) && next.key.equals(key) && next.ca.equals(ca)) return this.#skipIfCutOff();
       this.#found = next;
       this.#use(this.#isTrusted() ? stepsBetween(this.#current, next) : [next]);
     } catch (error) {
@@ -111,6 +111,12 @@ export class CertificateFiles {
       if (suspect === this.#suspect) this.#onProblem(message);
       this.#suspect = suspect;
     }
+  }
+
+  /** Peers that have dropped the old CA close their connections, so waiting for them would only keep this node out. */
+  #skipIfCutOff(): void {
+    if (this.#current.cert.equals(this.#found.cert) || this.#isTrusted()) return;
+    this.#use([{ ...this.#found, ca: this.#current.ca }, this.#found]);
   }
 
   #use([first, ...later]: readonly Certificates[]): void {

@@ -145,6 +145,20 @@ describe('a CA that is replaced in one step', () => {
     expect(rotated).toEqual([before.cert, cert, cert]);
     vi.restoreAllMocks();
   });
+
+  it('presents the new certificate early once no peer is connected', async () => {
+    const files = await issued();
+    const isTrusted = vi.fn<() => boolean>(() => true);
+    const certificates = await CertificateFiles.open(files, neverMs, () => {}, isTrusted);
+    const signer = await Authority.create('theirs');
+    await writeNode(join(files.certFile, '..'), { signer, trusts: [signer], dnsName: 'a.example' });
+    await certificates.reload();
+    const both = certificates.current.ca;
+    isTrusted.mockReturnValue(false);
+    await certificates.reload();
+    expect(certificates.current).toMatchObject({ cert: readFileSync(files.certFile), ca: both });
+    certificates.close();
+  });
 });
 
 describe('two concurrent reloads', () => {
