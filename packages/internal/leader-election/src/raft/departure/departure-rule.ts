@@ -364,8 +364,10 @@ function obstacleOf(facts: DepartureFacts): string {
   const { status, rejection } = facts;
   if (needsPromotion(facts)) {
     if (bestLearner(facts) === undefined) return 'it is the only voter, and no learner responds and has caught up';
-    return rejection ?? 'it is the only voter, and the promotion of a learner has not finished';
+    return `it is the only voter, and the promotion of a learner ${rejection === undefined ? 'has not finished' : `has failed: ${rejection}`}`;
   }
-  if (status.role === 'leader') return 'it is the leader, and no other voter has taken over';
-  return rejection ?? (status.leaderId === 0 ? 'no leader is known' : 'the leader has not confirmed the removal');
+  if (status.role === 'leader')
+    return `it is the leader, and no other voter ${successorOf(facts) === undefined ? 'is live' : 'has taken over'}`;
+  if (rejection !== undefined) return `its removal has failed: ${rejection}`;
+  return status.leaderId === 0 ? 'no leader is known' : 'the leader has not confirmed the removal';
 }
