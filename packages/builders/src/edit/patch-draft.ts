@@ -29,7 +29,7 @@ export function patchDraft(draft: unknown, operations: readonly JsonPatchOperati
   return plainCopy(value);
 }
 
-/** Kubernetes lets `replace` add a missing field. RFC 6902 does not, and so reports a misspelt path. */
+/** In Kubernetes, `replace` also adds a missing field. Here it fails, as in RFC 6902, so that a misspelt path is reported. */
 function applyOne(value: JsonValue, operation: PatchOperation): JsonPatchResult {
   if (!isObject(operation)) return { ok: false, operation: 0, message: 'must be an object with op and path' };
   const { op, path } = operation;

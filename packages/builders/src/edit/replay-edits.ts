@@ -37,7 +37,8 @@ export function replayEdits<T extends object>(chain: Chain<T>): T {
 }
 
 /**
- * Runs the edit, and then reapplies the later calls that it has undone. A trial run finds the list items that the edit drops. The real run
+ * Runs the edit on a draft that already holds all builder calls, also those written after the edit. If the edit has overwritten such a
+ * later call, that call is applied again. A trial run finds the list items that the edit drops. The real run
  * does not see those items, so an edit that renames or moves one leaves no duplicate behind.
  */
 function runAndRepeat<T extends object>(edit: Edit<T>, { typed, mergeRoot }: Chain<T>, draft: T): T {

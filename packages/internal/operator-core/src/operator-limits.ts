@@ -60,7 +60,7 @@ const ruleWithoutLabels: LostLimit = {
   problem:
     '.selector() does not limit .validate(kind, …) and .mutate(kind, …), so they also get the objects that it excludes',
   remedy:
-    'To limit a rule, give it the option labels, and check fields in its handler; to cover all objects, omit .selector()',
+    'To limit such a webhook too, pass it the option labels, and check selected fields in its handler; to reconcile all objects instead, omit .selector()',
 };
 
 export function namespaceLimits(names: readonly unknown[]): readonly OperatorLimit[] {
