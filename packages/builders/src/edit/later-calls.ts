@@ -1,6 +1,6 @@
 /**
- * Edits run after all typed calls, but a typed call that follows an edit in the chain must win over it. This file finds the fields that
- * those later calls have set, and detects which of them an edit has overwritten or removed.
+ * Edits such as `.set()` run after all typed calls such as `.replicas()`, but a typed call that is written after an edit must win over it.
+ * This file finds the fields that the typed calls after an edit have set, and detects which of them an edit has overwritten or removed.
  */
 import { hasMethod } from '../has-method.ts';
 import { isObject } from '../is-object.ts';
@@ -12,9 +12,9 @@ import { hasTwoSources } from './two-sources.ts';
 
 /** Four versions of one field. */
 export interface Versions {
-  /** As the typed calls had set it when the edit was recorded. */
+  /** The value as the builder calls before the edit have set it. */
   readonly earlier: unknown;
-  /** As all typed calls have set it, including the later ones. */
+  /** The value as all builder calls have set it, including those after the edit. */
   readonly typed: unknown;
   /** In the draft before the edit runs. */
   readonly before: unknown;
@@ -33,7 +33,7 @@ export interface UndoneCall {
   readonly isContested?: boolean;
 }
 
-/** Copies only the fields of `draft` that later calls have set. Copying the whole draft would double the cost of a build. */
+/** Copies only the fields of `draft` that the builder calls after an edit have set. Copying the whole draft would double the cost of a build. */
 export function laterParts(earlier: unknown, typed: unknown, draft: unknown): unknown {
   if (!isObject(typed) || !isObject(draft) || hasMethod<{ toJSON(): unknown }>(draft, 'toJSON'))
     return canonical(draft);
@@ -48,7 +48,10 @@ export function laterParts(earlier: unknown, typed: unknown, draft: unknown): un
   return parts;
 }
 
-/** Writes the scalar values of later calls back into `after`. It does not recreate a parent object that the edit has removed. */
+/**
+ * Writes the scalar values of the builder calls that follow an edit back into the edited draft. A parent object that the edit has removed is
+ * not recreated.
+ */
 export function restoreLaterValues(versions: Versions): void {
   const { earlier, typed, before, after } = versions;
   if (typed === earlier || !isObject(typed) || !isObject(after)) return;
@@ -59,7 +62,10 @@ export function restoreLaterValues(versions: Versions): void {
   }
 }
 
-/** Finds the later calls whose value is missing after the edit. An edit may extend a value, unless the call replaces that value whole. */
+/**
+ * Finds the builder calls that are written after an edit, and whose value that edit has overwritten or removed. An edit may add fields or
+ * items to a call's value, unless that call replaces the value whole.
+ */
 export function undoneCalls(versions: Versions, path: readonly string[] = []): UndoneCall[] {
   const { earlier, typed, before, after } = versions;
   if (typed === earlier || sameJson(before, after)) return [];
@@ -85,14 +91,17 @@ function hasSecondSource(list: unknown, item: unknown): boolean {
   return Array.isArray(list) && list.some((one) => contains(one, item) && hasTwoSources(one)) && !hasTwoSources(item);
 }
 
-/** The items that the later calls were given, including any that the list already had. */
+/** The list items that were passed to the builder calls after the edit, including any that the list already had. */
 function namedItems(earlier: readonly unknown[], typed: readonly unknown[]): readonly unknown[] {
   return (
     unitedSince(earlier, typed) ?? (typed.some(isObject) ? addedItems(earlier, typed) : typed.slice(earlier.length))
   );
 }
 
-/** The items that the edit must keep. If a call only repeated a value of a set, we cannot tell which one, so all values count. */
+/**
+ * The list items that the builder calls after an edit have added, which the edit must therefore keep. If such a call only added a value that a
+ * set already had, we cannot tell which value, so the edit must keep all of them.
+ */
 function addedItems(earlier: readonly unknown[], typed: readonly unknown[]): readonly unknown[] {
   const added = typed.filter((item) => !earlier.includes(item));
   return added.length > 0 || typed.some(isObject) ? added : typed;

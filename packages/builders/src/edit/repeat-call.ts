@@ -1,8 +1,9 @@
 /**
- * Reapplies a typed call after an edit has undone it, so that the later call wins.
+ * In `.set('spec.replicas', 1).replicas(5)`, the edit `.set()` runs last and overwrites the 5. This file then repeats the builder call
+ * `.replicas(5)`, so that the call which is written later wins.
  *
  * A call that sets a field writes its value again. A call that adds list items merges them into the edited list by their keys. The tables
- * below name the lists for which the API schema does not say how to do that.
+ * below name the lists whose API schema does not say how to merge their items.
  */
 import { isObject } from '../is-object.ts';
 import { ownField, setField } from '../own-field.ts';
@@ -31,20 +32,26 @@ const implicitKeys: ReadonlyMap<string, readonly string[]> = new Map([
 /** In these lists, a call replaces the item with the same key instead of merging into it, because an item's fields depend on each other. */
 const listsWithAtomicItems: ReadonlySet<string> = new Set(['env', 'volumeMounts', 'volumes']);
 
-/** Lists whose call replaces the whole list, although `later-calls.ts` reports its items so that an edit may add to them. */
+/** A repeated call replaces these lists whole, although `later-calls.ts` compares them item by item so that an edit may add items. */
 const replacedLists: ReadonlySet<string> = new Set(['ipFamilies']);
 
-/** In these lists, the values that the builder derives count as part of the call, such as the default selector of a spread constraint. */
+/**
+ * In these lists, a repeated call also restores the values that the builder has filled in, such as the default selector of a spread
+ * constraint.
+ */
 const listsWithDerivedFields: ReadonlySet<string> = new Set(['topologySpreadConstraints']);
 
-/** Writes the call's value or items into `draft` again. */
+/** Writes the value or the list items of a builder call into `draft` again, after an edit has overwritten them. */
 export function repeatCall({ path, value, items }: UndoneCall, draft: object, root: MergeNode): void {
   const field = listFieldAt(path, root);
   if (items === undefined || replacedLists.has(field.name)) return writeAt(draft, path, canonical(value));
   writeAt(draft, path, mergeItems(listOf(readAt(draft, path)), items, listOf(value), field));
 }
 
-/** If the edit has removed an item that the call added, removes that item from `draft` too. `edited` is the result of a trial run of the edit. */
+/**
+ * If a user's edit removes a list item that a later builder call has added, removes that item from `draft` too. `edited` is the result of
+ * running the user's edit on a copy of the draft.
+ */
 export function removeDroppedItems(
   { path, items = [] }: UndoneCall,
   draft: object,
@@ -59,7 +66,10 @@ export function removeDroppedItems(
   }
 }
 
-/** Merges the call's `items` into the `edited` list. `before` is the list before the edit, where those items have their derived fields. */
+/**
+ * Merges the `items` that a builder call has added into the list that a user's edit has produced; the builder call wins a conflict. `before`
+ * is the same list before the user's edit, and supplies the fields that the builder has filled in for each item, such as a default selector.
+ */
 function mergeItems(
   edited: unknown[],
   items: readonly unknown[],
@@ -104,7 +114,7 @@ function indexOfKey(list: readonly unknown[], item: unknown, field: ListField): 
   return list.findIndex((one) => sameJson(keyOf(one, field), keyOf(item, field)));
 }
 
-/** Finds `item` in a list whose items may have gained derived fields. An exact match wins. */
+/** Finds `item` in `list`, although the builder may have filled in more of its fields there. An exact match wins. */
 function indexOfItem(list: readonly unknown[], item: unknown): number {
   const equal = list.findLastIndex((one) => sameJson(one, item));
   return equal >= 0 ? equal : list.findLastIndex((one) => contains(one, item));

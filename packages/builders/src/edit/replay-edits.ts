@@ -1,6 +1,6 @@
 /**
- * Invariant `kept-or-rejected`: edits run after all typed calls, so they also see what later calls add. If an edit undoes a later call,
- * that call is repeated after the edit.
+ * Invariant `kept-or-rejected`: edits such as `.set()` run after all typed calls such as `.replicas()`, so an edit also sees what the calls
+ * after it in the chain add. If an edit overwrites the value of a call that is written after it, that call is repeated after the edit.
  */
 import { canonical } from '../render/canonical.ts';
 import { sameJson } from '../syntax/same-json.ts';
@@ -21,7 +21,10 @@ export interface Chain<T> {
   readonly mergeRoot: () => MergeNode;
 }
 
-/** Runs the edits in order. If one undoes a later call, which is rare, starts over on a slower path that copies the draft before each edit. */
+/**
+ * Runs the edits in order. If an edit overwrites a builder call that is written after it, which is rare, the replay starts over on a slower
+ * path that copies the draft before each edit.
+ */
 export function replayEdits<T extends object>(chain: Chain<T>): T {
   const repeating = (): T => chain.edits.reduce((one, edit) => runAndRepeat(edit, chain, one), chain.start());
   const contested: UndoneCall[] = [];
@@ -37,9 +40,9 @@ export function replayEdits<T extends object>(chain: Chain<T>): T {
 }
 
 /**
- * Runs the edit on a draft that already holds all builder calls, also those written after the edit. If the edit has overwritten such a
- * later call, that call is applied again. A trial run finds the list items that the edit drops. The real run
- * does not see those items, so an edit that renames or moves one leaves no duplicate behind.
+ * Runs the edit on a draft that already holds all builder calls, also those written after the edit. If the edit overwrites a call that is
+ * written after it, that call is applied again. The edit first runs on a copy, to find which list items of the later calls it removes. Those
+ * items are hidden from the edit's second run, so an edit that renames or moves one leaves no duplicate behind.
  */
 function runAndRepeat<T extends object>(edit: Edit<T>, { typed, mergeRoot }: Chain<T>, draft: T): T {
   const trial = outcomeOf(edit, typed, canonical(draft));

@@ -1,4 +1,7 @@
-/** A merge can leave an environment variable or a volume with two sources, or a probe with two handlers. The API server rejects those. */
+/**
+ * A merge can leave an environment variable or a volume with two sources, or a probe with two handlers. The API server rejects a manifest with
+ * two such sources or handlers.
+ */
 import { isObject } from '../is-object.ts';
 import { definitionOf } from '../schema/definitions.ts';
 

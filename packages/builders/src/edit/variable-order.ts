@@ -1,6 +1,7 @@
 /**
- * Kubernetes expands `$(NAME)` in an environment variable only if NAME is defined earlier in the list. A forward reference can be
- * intentional, because it resolves to a value from `envFrom`. So a variable is moved only if a merge has broken its reference.
+ * Kubernetes expands `$(NAME)` in an environment variable only if NAME is defined earlier in the list. A forward reference can be intentional,
+ * because it resolves to a value from `envFrom`. A variable is therefore moved only if a merge has put it before a variable that it
+ * references.
  */
 import type { V1EnvVar } from '../gen/core/v1.ts';
 import { isObject } from '../is-object.ts';
@@ -19,7 +20,10 @@ export function keepingReferences<V>(list: V[], former: readonly unknown[]): V[]
   }, list);
 }
 
-/** Moves a typed call's variable after the variables that it references, if an earlier `.merge()` has set them. `typed` has the variables of all calls. */
+/**
+ * Moves a typed call's variable after the variables that it references, if an earlier `.merge()` has set them. `typed` has the environment
+ * variables that all builder calls have set.
+ */
 export function behindMergedVariables<T extends { env?: V1EnvVar[] }>(
   list: V1EnvVar[],
   typed: readonly V1EnvVar[],

@@ -283,8 +283,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * Each call adds a function. They run in the order of the calls. To fill in list items, repeat them: `ports.map((port) => ({ protocol:
    * 'TCP', ...port }))`.
    *
-   * A validator's `previous` gets the defaults too, so an older object passes a check that a field has not changed. That works for a random
-   * default, but not for one that depends on the time. To compute these defaults, k8sop calls `fn` with the stored object and no
+   * A validator's `previous` gets the defaults too, so an older object passes a check that a field has not changed. Such a check also passes for a random
+   * default, but fails for a default that depends on the time. To compute these defaults, k8sop calls `fn` with the stored object and no
    * `previous`. A missing `previous` therefore does not prove that the object is new.
    */
   defaults(fn: Defaulter<K>): this {

@@ -29,8 +29,8 @@ export function ownerTaken(present: KubeObject, holder: Holder, mayWrite: boolea
 function moveHint(present: KubeObject, { name }: Holder): string {
   const annotation = `the annotation ${keepAnnotation}: "true"`;
   if (!isKept(present))
-    return `To move it, set ${annotation} in both manifests, wait until the object has it, and then drop it from ${name}`;
-  return `To move it, set ${annotation} in this manifest, and drop it from ${name}; if that no longer lists it, remove the object's label ${ownerUidLabel}`;
+    return `To move the object, set ${annotation} in the manifests of both owners, wait until the object has that annotation, and then stop applying the object for ${name}`;
+  return `To move the object, set ${annotation} in this manifest, and stop applying the object for ${name}; if that owner no longer applies it, remove the object's label ${ownerUidLabel}`;
 }
 
 export function adoptionRejected(adoption: Adoption): RuntimeError {

@@ -1,5 +1,5 @@
 /**
- * Finds the stored fields that are mutually exclusive with a manifest's own, here called alternatives. They are another source of an
+ * Finds the stored fields that are mutually exclusive with a manifest's own, here called alternatives. An alternative is another source of an
  * environment variable or a volume, another handler of a probe or a lifecycle hook, and another port with the same name. Pure.
  *
  * A schema path is a dotted path without list indexes, such as `spec.template.spec.containers.env`.
@@ -29,19 +29,19 @@ const probes = ['livenessProbe', 'readinessProbe', 'startupProbe'];
 const hooks = ['postStart', 'preStop'];
 const handlerFields = [...probes, ...hooks];
 const handlers = ['exec', 'httpGet', 'tcpSocket', 'grpc', 'sleep'];
-/** The fields in which alternatives can occur. */
+/** The fields of a pod spec whose members can be mutually exclusive. */
 const exclusiveFields = ['env', 'volumes', 'ports', ...handlerFields];
 const exclusivePathsInContainer = ['env', 'ports', ...probes, ...hooks.map((hook) => `lifecycle.${hook}`)];
 
-/** The schema paths in a pod spec at which alternatives can occur. */
+/** The paths in a pod spec, without list indexes, at which fields can be mutually exclusive. */
 export const exclusivePathsInPodSpec: readonly string[] = [
   'volumes',
   ...['containers', 'initContainers'].flatMap((list) => exclusivePathsInContainer.map((path) => `${list}.${path}`)),
 ];
 
 /**
- * The schema path of the list, probe or hook that contains the `field` of a 422, such as `spec.ports` for `spec.ports[1].name`. The error
- * cannot identify the alternative itself: it often names our own field, and its indexes refer to the merged object.
+ * The schema path of the list, probe or hook that contains the `field` of a 422, such as `spec.ports` for `spec.ports[1].name`. The 422 does
+ * not identify the other manager's conflicting field: it often names our own field, and its indexes refer to the merged object.
  */
 export function exclusivePathOf(field: string): string | undefined {
   const path = field
@@ -51,7 +51,7 @@ export function exclusivePathOf(field: string): string | undefined {
   return exclusiveFields.includes(path.at(-1) ?? '') ? path.join('.') : undefined;
 }
 
-/** Finds the alternatives in `live` that other managers own, at the given schema paths. */
+/** At the given paths, finds the fields of `live` that other managers own and that cannot coexist with those of the manifest. */
 export function foreignAlternatives(
   write: Write,
   live: KubeObject,

@@ -1,10 +1,10 @@
 /**
- * Handles a conflict on the fence annotation, which another operator has applied, or another of our controllers before a failover. If both
- * forced the annotation, they would overwrite each other forever. So the apply is retried without the annotation in two cases: the object is
- * not applied as a child, or it is already our child and `onConflict` forbids taking fields.
+ * Handles a conflict on the fence annotation, which another operator has applied, or another of our controllers before a failover. If two
+ * operators each forced their own value of the fence annotation, they would overwrite each other forever. So the apply is retried without the
+ * annotation in two cases: the object is not applied as a child, or it is already our child and `onConflict` forbids taking fields.
  *
- * `field-conflict.ts` handles all other cases. There the conflict blocks an adoption, after which the other operator's object would be
- * garbage-collected with its new owner.
+ * `field-conflict.ts` handles all other cases. In those other cases the conflict must block the adoption, or the other operator's object would
+ * be garbage-collected with its new owner.
  */
 import type { StatusError } from '../../client/status-error.ts';
 import type { KubeObject } from '../../object/kube-object.ts';

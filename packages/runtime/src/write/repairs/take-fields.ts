@@ -14,7 +14,10 @@ import {
 } from '../attempt.ts';
 import { maxAttempts, readIfPermitted } from '../same-object.ts';
 
-/** Reads the object with its complete `managedFields`, which the cache trims. Returns undefined if it is unreadable or replaced, or no attempt is left. */
+/**
+ * Reads the object with its complete `managedFields`, which the cache trims. Returns undefined if we may not read the object, if it was deleted
+ * and created again, or if the apply has used all its attempts.
+ */
 export async function readRejected<T extends KubeObject>(
   { client, request, attempt }: Tried<T>,
   uses: number,
@@ -26,8 +29,9 @@ export async function readRejected<T extends KubeObject>(
 }
 
 /**
- * Patches the `managedFields` of `live`, and returns the next attempt. That attempt has `hasChanged` if the patch succeeded; after a 409,
- * it starts over. A transient error such as a 503 is rethrown, because otherwise the caller would see the apply's 422 and treat it as permanent.
+ * Patches the `managedFields` of `live`, and returns the next attempt. If the patch succeeded, the returned attempt has `hasChanged`; if the
+ * patch got a 409, the apply starts over. A transient error such as a 503 is rethrown, because otherwise the caller would see the apply's 422
+ * and treat it as permanent.
  */
 export async function takeFields<T extends KubeObject>(
   { client, request, attempt }: Tried<T>,
