@@ -102,21 +102,15 @@ export class CertificateFiles {
       const next = checked(this.#files, found);
       this.#suspect = undefined;
       const { cert, key, ca } = this.#found;
-      if (next.cert.equals(cert) && next.key.equals(key) && next.ca.equals(ca)) return this.#skipIfCutOff();
+      if (next.cert.equals(cert) && next.key.equals(key) && next.ca.equals(ca)) return;
       this.#found = next;
-      this.#use(this.#isTrusted() ? stepsBetween(this.#current, next) : [next]);
+      this.#use(this.#isTrusted() ? stepsBetween(this.#current, next, ca) : [next]);
     } catch (error) {
       const { message } = error as Error;
       const suspect = `${message} ${fingerprint(found)}`;
       if (suspect === this.#suspect) this.#onProblem(message);
       this.#suspect = suspect;
     }
-  }
-
-  /** Peers that have dropped the old CA close their connections, so waiting for them would only keep this node out. */
-  #skipIfCutOff(): void {
-    if (this.#current.cert.equals(this.#found.cert) || this.#isTrusted()) return;
-    this.#use([{ ...this.#found, ca: this.#current.ca }, this.#found]);
   }
 
   #use([first, ...later]: readonly Certificates[]): void {
@@ -133,12 +127,16 @@ export class CertificateFiles {
   }
 }
 
-/** The rotation steps. One step suffices if the new CAs include the issuer of the certificate in use. */
-function stepsBetween(before: Certificates, next: Certificates): readonly Certificates[] {
+/**
+ * The rotation steps. One step suffices if the new CAs include the issuer of the certificate in use. If the previous CA file has held both
+ * issuers, the peers already trust the new certificate, and may drop the old CA at any moment. So the new certificate is presented immediately.
+ */
+function stepsBetween(before: Certificates, next: Certificates, previousCaFile: Buffer): readonly Certificates[] {
   if (isIssuedBy(before.cert, next.ca)) return [next];
   const ca = Buffer.concat([next.ca, Buffer.from('\n'), before.ca]);
   const expiresSoon = certificateExpiry(before).certExpiresAtMs <= Date.now() + caRotationStepMs;
-  return [...(expiresSoon ? [] : [{ ...before, ca }]), { ...next, ca }, next];
+  const wereBothTrusted = [before, next].every(({ cert }) => isIssuedBy(cert, previousCaFile));
+  return [...(expiresSoon || wereBothTrusted ? [] : [{ ...before, ca }]), { ...next, ca }, next];
 }
 
 /** The content of each file, or its read error. */

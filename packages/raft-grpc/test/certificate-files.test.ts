@@ -1,6 +1,6 @@
 /** Reloads of three files that are written one after the other: what is reported, what is used, and when. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -146,18 +146,16 @@ describe('a CA that is replaced in one step', () => {
     vi.restoreAllMocks();
   });
 
-  it('presents the new certificate early once no peer is connected', async () => {
-    const files = await issued();
-    const isTrusted = vi.fn<() => boolean>(() => true);
-    const certificates = await CertificateFiles.open(files, neverMs, () => {}, isTrusted);
+  it('has its certificate presented immediately if the previous CA file held both CAs', async () => {
+    const { files, certificates } = await opened();
     const signer = await Authority.create('theirs');
-    await writeNode(join(files.certFile, '..'), { signer, trusts: [signer], dnsName: 'a.example' });
+    const next = await issued();
+    await writeNode(join(next.certFile, '..'), { signer, trusts: [signer], dnsName: 'a.example' });
+    appendFileSync(files.caFile, `\n${readFileSync(next.caFile)}`);
     await certificates.reload();
-    const both = certificates.current.ca;
-    isTrusted.mockReturnValue(false);
+    for (const file of ['certFile', 'keyFile', 'caFile'] as const) copy(next[file], files[file]);
     await certificates.reload();
-    expect(certificates.current).toMatchObject({ cert: readFileSync(files.certFile), ca: both });
-    certificates.close();
+    expect(certificates.current.cert).toEqual(readFileSync(next.certFile));
   });
 });
 
