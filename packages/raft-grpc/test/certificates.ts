@@ -5,6 +5,8 @@ import { mkdir, mkdtemp, readFile, readlink, rename, rm, symlink, writeFile } fr
 import { basename, join } from 'node:path';
 import {
   BasicConstraintsExtension,
+  ExtendedKeyUsage,
+  ExtendedKeyUsageExtension,
   SubjectAlternativeNameExtension,
   type X509Certificate,
   X509CertificateGenerator,
@@ -41,7 +43,11 @@ export class Authority {
   }
 
   /** Issues a certificate with a new key for all `names`. A negative `validForMs` gives an expired certificate. */
-  async issue(names: readonly string[], validForMs: number = dayMs): Promise<{ certificate: string; key: string }> {
+  async issue(
+    names: readonly string[],
+    validForMs: number = dayMs,
+    isServerOnly = false,
+  ): Promise<{ certificate: string; key: string }> {
     const keys = await newKeys();
     const certificate = await X509CertificateGenerator.create({
       subject: `CN=${names[0]}`,
@@ -51,7 +57,10 @@ export class Authority {
       signingAlgorithm: algorithm,
       notBefore: new Date(Date.now() - 3 * dayMs),
       notAfter: new Date(Date.now() + validForMs),
-      extensions: [new SubjectAlternativeNameExtension(names.map((value) => ({ type: 'dns', value })))],
+      extensions: [
+        new SubjectAlternativeNameExtension(names.map((value) => ({ type: 'dns', value }))),
+        ...(isServerOnly ? [new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth])] : []),
+      ],
     });
     const key = Buffer.from(await crypto.subtle.exportKey('pkcs8', keys.privateKey)).toString('base64');
     return {
@@ -66,12 +75,14 @@ export interface SecretContent {
   readonly trusts: readonly Authority[];
   readonly names: readonly string[];
   readonly validForMs?: number;
+  /** A peer rejects the certificate from a client. */
+  readonly isServerOnly?: boolean;
 }
 
 /** Writes `tls.crt`, `tls.key` and `ca.crt` atomically; returns the directory. */
 export async function writeSecret(directory: string, content: SecretContent): Promise<string> {
-  const { signer, trusts, names, validForMs } = content;
-  const { certificate, key } = await signer.issue(names, validForMs);
+  const { signer, trusts, names, validForMs, isServerOnly } = content;
+  const { certificate, key } = await signer.issue(names, validForMs, isServerOnly);
   await mount(directory, { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': bundle(trusts) });
   return directory;
 }

@@ -20,8 +20,8 @@ beforeAll(async () => {
 
 interface Mesh {
   readonly node: (id: NodeId) => TestNode;
-  /** Takes these nodes through the three steps to the next CA. */
-  readonly rotate: (rotating: readonly NodeId[]) => Promise<void>;
+  /** Takes these nodes through the three steps to the next CA. Those in `serverOnly` get a certificate that cannot open a connection. */
+  readonly rotate: (rotating: readonly NodeId[], serverOnly?: readonly NodeId[]) => Promise<void>;
   /** Resolves once a message has arrived over the connection that is open. */
   readonly delivers: (from: NodeId, to: NodeId) => Promise<void>;
 }
@@ -30,8 +30,8 @@ interface Mesh {
 async function openMesh(): Promise<Mesh> {
   const directory = await mkdtemp(join(tmpdir(), 'k8sop-dropped-ca-'));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  const write = (id: NodeId, signer: Authority, trusts: readonly Authority[]) =>
-    writeNode(join(directory, `${id}`), { signer, trusts, dnsName: peerName(id) });
+  const write = (id: NodeId, signer: Authority, trusts: readonly Authority[], isServerOnly = false) =>
+    writeNode(join(directory, `${id}`), { signer, trusts, dnsName: peerName(id), isServerOnly });
   const book: AddressBook = new Map();
   const nodes: TestNode[] = [];
   const loads: NodeId[] = [];
@@ -56,14 +56,14 @@ async function openMesh(): Promise<Mesh> {
   for (const id of ids) node(id).transport.setPeers(othersOf(id));
   for (const id of ids) for (const other of othersOf(id)) await delivers(id, other);
 
-  const rotate = async (rotating: readonly NodeId[]): Promise<void> => {
+  const rotate = async (rotating: readonly NodeId[], serverOnly: readonly NodeId[] = []): Promise<void> => {
     for (const [signer, ...trusts] of [
       [old, old, next],
       [next, old, next],
       [next, next],
     ] as const) {
       loads.length = 0;
-      for (const id of rotating) await write(id, signer, trusts);
+      for (const id of rotating) await write(id, signer, trusts, signer === next && serverOnly.includes(id));
       await expect.poll(() => loads.toSorted((a, b) => a - b)).toEqual(rotating);
     }
   };
@@ -88,6 +88,14 @@ describe('a CA that is dropped', () => {
     await node(1).until(() => node(1).problems.some((problem) => problem.includes('new certificates do not work')));
     for (const other of [2, 3]) await Promise.all([delivers(1, other), delivers(other, 1)]);
     expect(ids.map((id) => lostBy(node(id)))).toEqual([[], [], []]);
+  });
+
+  it('keeps the connections of a majority that cannot open new ones', async () => {
+    const { node, rotate, delivers } = await openMesh();
+    await rotate(ids, [2, 3]);
+    await node(2).until(() => node(2).problems.some((problem) => problem.includes('new certificates do not work')));
+    expect(ids.map((id) => lostBy(node(id)))).toEqual([[], [], []]);
+    for (const other of [2, 3]) await delivers(other, 1);
   });
 
   it('by all nodes disconnects none of them', async () => {
