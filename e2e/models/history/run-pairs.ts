@@ -72,10 +72,14 @@ async function upgrade(
   const ofFresh = await reapply(cohort, fresh, apply);
   const ofEdited = await reapply(cohort, edited, apply);
   const wasWrong = !earlier.every(isAccepted);
-  const isRight = (await compare(cohort, edited, fresh)).every((line) => isAccepted(`edit: ${line}`));
+  const hasFailed = earlier.some((finding) => finding.startsWith('edit fails'));
+  // Nobody owns a port that 0.17.0 has applied with `protocol: ''`, so it outlasts an edit that only the upgrade lets succeed.
+  const isLeftoverPort = (line: string): boolean => hasFailed && line.startsWith('spec.ports.');
+  const remaining = await compare(cohort, edited, fresh);
+  const isRight = remaining.every((line) => isAccepted(`edit: ${line}`) || isLeftoverPort(line));
   const stepOf = (line: string): string => {
     if (!line.startsWith('fails')) return wasWrong && isRight ? 'upgrade corrects the object and' : 'upgrade';
-    if (earlier.some((finding) => finding.startsWith('edit fails'))) return 'upgrade still';
+    if (hasFailed) return 'upgrade still';
     return wasWrong ? 'edit' : 'upgrade';
   };
   return [...ofFresh.map((line) => `upgrade ${line}`), ...ofEdited.map((line) => `${stepOf(line)} ${line}`)];
