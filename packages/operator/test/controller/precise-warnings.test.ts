@@ -11,7 +11,7 @@ const Sync = customResource({ group: 'example.com', version: 'v1', kind: 'Sync',
 const syncTo = (target: string) => Sync.manifest('main', { spec: { target } });
 
 it.each([
-  [{}, [{ msg: expect.stringMatching(/only with labels.*from: 'live'/) }]],
+  [{}, [{ msg: expect.stringMatching(/only objects with certain labels.*from: 'live'/) }]],
   [{ from: 'live' } as const, []],
 ])('K8SOP_LIVE_READ names the labels of a declared kind, and a way out that works: %j', async (options, lines) => {
   const log = new CapturedLog();

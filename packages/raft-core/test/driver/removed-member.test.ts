@@ -123,7 +123,7 @@ describe('a removed member', () => {
     await world.run(60);
     expect(await outcome).toMatchObject({
       code: 'RAFT_OUTCOME_UNKNOWN',
-      message: expect.stringContaining('in force'),
+      message: expect.stringContaining('has taken effect'),
     });
   });
 

@@ -89,7 +89,9 @@ describe('a field that excludes others', () => {
     ['atMostOneOf', withRules(Type.Object({ tag: latest, digest: name }), atMostOneOf('tag', 'digest'))],
     ['a closed member', Type.Union([tagged('a', {}, closed), tagged('b', { tag: latest })])],
   ])('is rejected if it has a default, with %s', (_, field) => {
-    expect(errorsOf(field)).toEqual([expect.stringContaining('spec.field.tag: this default is always set')]);
+    expect(errorsOf(field)).toEqual([
+      expect.stringContaining('spec.field.tag: the API server always sets this default'),
+    ]);
   });
 
   it('is rejected if it does not exist, also in a list without maxItems', () => {

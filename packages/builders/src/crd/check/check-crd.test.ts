@@ -244,7 +244,10 @@ describe('schemas', () => {
       withProperty({ type: 'object', anyOf: [{ required: ['a'], default: 1 } as never] }),
       'anyOf[0] CRD_STRUCTURE default',
     ],
-    [withRoot({ type: 'object', not: { properties: { a: {} } } }), 'not.properties.a CRD_STRUCTURE restricted but not'],
+    [
+      withRoot({ type: 'object', not: { properties: { a: {} } } }),
+      'not.properties.a CRD_STRUCTURE is restricted inside',
+    ],
     [withRoot({ type: 'object', allOf: [{ items: {} }] }), 'allOf[0].items CRD_STRUCTURE items are not specified'],
     [withProperty({ ...text, oneOf: [{ type: 'string' }] }), 'oneOf[0] CRD_STRUCTURE type is not allowed inside'],
     [withProperty({ ...text, default: 1 }), 'CRD_DEFAULT default 1 is invalid: must be string'],

@@ -30,7 +30,7 @@ describe('.selector()', () => {
     [
       'with fields beside a rule with labels',
       pods({ labels: 'inject' }).selector('inject', 'spec.nodeName=a'),
-      'check fields',
+      'check selected fields',
     ],
     ['with fields beside .validate(fn) of a built-in kind', validated.selector('', 'spec.nodeName=a'), 'by its fields'],
   ])('is rejected %s', async (_, operator, message) => {

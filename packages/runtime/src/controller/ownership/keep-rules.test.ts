@@ -43,7 +43,11 @@ it.each([
   ['a kept child', map(keep), 'it has the annotation k8sop.dev/keep'],
   ['another Namespace', object('Namespace', { name: 'away' }), undefined],
   ['the Namespace default', object('Namespace', { name: 'default' }), 'Kubernetes never deletes it'],
-  ["the owner's Namespace", object('Namespace', { name: 'home' }), 'it and this Site would wait for each other'],
+  [
+    "the owner's Namespace",
+    object('Namespace', { name: 'home' }),
+    'it holds this Site, so the two deletions would wait for each other',
+  ],
   ['a ConfigMap named default', map({ name: 'default' }), undefined],
 ])('gives the reason why %s stays, if it does', (_name, child, reason) => {
   expect(reasonToStay(child, owner)).toBe(reason);
