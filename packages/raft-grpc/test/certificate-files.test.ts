@@ -151,7 +151,7 @@ describe('a CA that is replaced in one step', () => {
     const signer = await Authority.create('theirs');
     const next = await issued();
     await writeNode(join(next.certFile, '..'), { signer, trusts: [signer], dnsName: 'a.example' });
-    appendFileSync(files.caFile, `\n${readFileSync(next.caFile)}`);
+    appendFileSync(files.caFile, `\n${readFileSync(next.caFile, 'utf8')}`);
     await certificates.reload();
     for (const file of ['certFile', 'keyFile', 'caFile'] as const) copy(next[file], files[file]);
     await certificates.reload();

@@ -14,8 +14,8 @@ describe('a service account', { timeout: 60_000 }, () => {
   const app = new Container('app', 'app:1');
   const web = (account: string | undefined) => new Deployment('web').container(app).serviceAccount(account);
   const withPod = (spec: object) => ({
-    apiVersion: 'apps/v1',
-    kind: 'Deployment',
+    apiVersion: 'apps/v1' as const,
+    kind: 'Deployment' as const,
     metadata: { name: 'web' },
     spec: { template: { spec } },
   });
