@@ -6,7 +6,7 @@ import { manifestsOf, procedure } from '../../harness/procedure.ts';
 import { counter, firstCounter } from '../counter.ts';
 import { installDatabase } from '../database.ts';
 import type { Install } from '../install.ts';
-import { deployRaft, loseVolumes, membership, votersRecorded } from '../raft.ts';
+import { deployRaft, membership, votersRecorded } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
@@ -21,16 +21,22 @@ async function counterExceeds(install: Install, count: number): Promise<void> {
   await install.until(`the counter exceeds ${count}`, async () => (await counter(install)) > count);
 }
 
-/** Runs `backUp` under writes. Then deletes the Database and its ConfigMap, so that only the map has its counter. */
 async function underWrites(install: Install, backUp: () => Promise<void>): Promise<void> {
-  {
-    await using traffic = await Traffic.start(install, ['v1']);
-    await counterExceeds(install, savedCount);
-    await backUp();
-    await traffic.verify();
-  }
-  const { cluster, name, objectNamespace } = install;
+  await using traffic = await Traffic.start(install, ['v1']);
+  await counterExceeds(install, savedCount);
+  await backUp();
+  await traffic.verify();
+}
+
+/** Deletes the Database and its ConfigMap, so that only the map has its counter. */
+async function deleteDatabase({ cluster, name, objectNamespace }: Install): Promise<void> {
   await cluster.kubectl('delete', `databases.${name}.example.com`, 'v1', '-n', objectNamespace, '--cascade=foreground');
+}
+
+/** Deletes the membership ConfigMap, and the Database's ConfigMap with its counter. The Database stays. */
+async function deleteConfigMaps(install: Install): Promise<void> {
+  await install.kubectl('delete', 'configmap', `raft-${install.name}`);
+  await install.cluster.kubectl('delete', 'configmap', 'v1', '-n', install.objectNamespace);
 }
 
 /** Copies the logs first, as a tool that sorts by name does, and the other files after further writes. */
@@ -54,7 +60,6 @@ async function startOnCopies(install: Install): Promise<void> {
 
 interface Advice {
   readonly remedy: string;
-  readonly command: string;
 }
 
 /** Waits until every pod has logged the message for all three quarantines, and asserts that none has led. Returns the advice of pod 0. */
@@ -73,11 +78,18 @@ function backupFolder(install: Install): Promise<string> {
   return mkdtemp(join(install.build.project, 'backups-'));
 }
 
-/** Confirms the recovery that the log advises, and restores that file of the folder into the empty cluster. */
-async function recoverAndRestore(install: Install, command: string, folder: string, file: string): Promise<void> {
-  await install.cluster.run(['sh', '-c', `${command} --accept-data-loss`]);
-  await install.rolledOut();
-  await install.paste(procedure(page, '< state.backup', { 'state.backup': file }), folder);
+/** Restores that file of the folder while a Database exists. Its first reconcile must find the map. */
+async function restoreBesideDatabase(install: Install, folder: string, file: string): Promise<void> {
+  const printed = await install.paste(
+    procedure(page, '< my-operator-1.backup', { 'my-operator-1.backup': file }),
+    folder,
+  );
+  assert.match(printed, /generation 2 has the state/);
+  await votersRecorded(install, 3);
+  await install.until('the Database is reconciled with the map', async () => (await counter(install)) > savedCount);
+  const logs = await Promise.all(ordinals.map((ordinal) => install.log(`${install.name}-${ordinal}`)));
+  assert.doesNotMatch(logs.join(''), /bootstrapping|the map has no counter/);
+  await deployRaft(install);
 }
 
 async function assertRestored(install: Install): Promise<void> {
@@ -93,6 +105,7 @@ export const scenarios: readonly Scenario[] = [
     async run(install) {
       await installDatabase(install, 'raft');
       await underWrites(install, () => copyFileByFile(install));
+      await deleteDatabase(install);
       await removeReplicas(install);
       await startOnCopies(install);
       await adviceOfWaitingPods(install, 'the majority is lost');
@@ -109,19 +122,17 @@ export const scenarios: readonly Scenario[] = [
     name: 'raft-torn-without-configmap',
     needsOwnVolumes: true,
     async run(install) {
-      const { name } = install;
       await installDatabase(install, 'raft');
       await underWrites(install, () => copyFileByFile(install));
       await removeReplicas(install);
-      await install.kubectl('delete', 'configmap', `raft-${name}`);
+      await deleteConfigMaps(install);
       await startOnCopies(install);
-      const { remedy, command } = await adviceOfWaitingPods(install, 'an earlier cluster is quarantined');
+      const { remedy } = await adviceOfWaitingPods(install, 'an earlier cluster is quarantined');
 
       const cwd = await backupFolder(install);
       assert.match(remedy, / --container operator -- /);
       await install.paste(remedy.slice(remedy.indexOf('kubectl exec')), cwd);
-      await recoverAndRestore(install, command, cwd, 'my-operator-0.backup');
-      await assertRestored(install);
+      await restoreBesideDatabase(install, cwd, 'my-operator-0.backup');
     },
   },
   {
@@ -133,9 +144,9 @@ export const scenarios: readonly Scenario[] = [
       await underWrites(install, () => copyFileByFile(install, claimsOf(install).slice(0, 2)));
       await cluster.backUpFiles(name, `data-${name}-2`, []); // nothing writes any more
       await removeReplicas(install);
-      await install.kubectl('delete', 'configmap', `raft-${name}`);
+      await deleteConfigMaps(install);
       await startOnCopies(install);
-      const { remedy, command } = await install.until('pod 0 names the intact replica', async () => {
+      const { remedy } = await install.until('pod 0 names the intact replica', async () => {
         const line = (await install.log(`${name}-0`)).split('\n').find((one) => one.includes('is partly quarantined'));
         return line !== undefined && (JSON.parse(line) as Advice);
       });
@@ -143,9 +154,7 @@ export const scenarios: readonly Scenario[] = [
 
       const cwd = await backupFolder(install);
       await install.paste(procedure(page, '/var/lib/k8sop/intact'), cwd);
-      await loseVolumes(install, 2);
-      await recoverAndRestore(install, command, cwd, 'my-operator-2.backup');
-      await assertRestored(install);
+      await restoreBesideDatabase(install, cwd, 'my-operator-2.backup');
     },
   },
   {
@@ -163,6 +172,7 @@ export const scenarios: readonly Scenario[] = [
           install.kubectl('get', 'cronjob', 'backup', '--output=jsonpath={.status.lastSuccessfulTime}'),
         );
       });
+      await deleteDatabase(install);
 
       const folder = await backupFolder(install);
       await install.paste(procedure(page, 'backup-reader'), folder);
@@ -173,10 +183,7 @@ export const scenarios: readonly Scenario[] = [
       await install.until('the last pod waits for a person', async () =>
         (await install.log(`${name}-2`)).includes('the majority is lost'),
       );
-      // After a lost majority, the page says to run only this command of the procedure.
-      const [restore = ''] = /^kubectl exec[^]*state\.backup$/m.exec(procedure(page, '< state.backup')) ?? [];
-      assert.match(await install.paste(restore, folder), /generation 2 has the state/);
-      await install.rolledOut();
+      assert.match(await install.paste(procedure(page, '# in any pod'), folder), /generation 2 has the state/);
       await assertRestored(install);
     },
   },

@@ -24,7 +24,7 @@ async function flappingDuring(install: Install, work: Promise<void>): Promise<re
 
 async function assertNoAdviceToRecover(install: Install): Promise<void> {
   for (const { metadata } of await install.pods())
-    assert.doesNotMatch(await install.log(metadata.name), /k8sop-raft\S* recover/);
+    assert.doesNotMatch(await install.log(metadata.name), /k8sop-raft\S* (recover|discard)/);
 }
 
 export const scenarios: readonly Scenario[] = [
@@ -97,7 +97,7 @@ export const scenarios: readonly Scenario[] = [
       const [, advice = ''] = /"command":"([^"]+)"/.exec(await install.log(empty)) ?? [];
       await assert.rejects(install.cluster.run(['sh', '-c', advice]), /run it again with --accept-data-loss/);
       // The first call of the page only reports, and exits with 1.
-      await install.paste(`set +e\n${procedure('how-to/back-up-and-recover.md', 'recover --accept-data-loss')}`);
+      await install.paste(`set +e\n${procedure('how-to/back-up-and-recover.md', 'discard --accept-data-loss')}`);
       await install.settled(3);
       assert.equal((await votersRecorded(install, 3)).generation, 2);
       await deployRaft(install);
@@ -161,7 +161,7 @@ export const scenarios: readonly Scenario[] = [
         );
         assert.equal((await membership(install)).generation, 1);
         // The first call of the page only reports, and exits with 1.
-        await install.paste(`set +e\n${procedure('how-to/back-up-and-recover.md', 'recover --accept-data-loss')}`);
+        await install.paste(`set +e\n${procedure('how-to/back-up-and-recover.md', 'discard --accept-data-loss')}`);
         await install.settled(3);
       });
       await traffic.verify({ discardedReplicated: true });

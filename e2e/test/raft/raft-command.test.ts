@@ -20,13 +20,16 @@ describe('k8sop-raft with bad input', () => {
     [[], /a command is missing/],
     [['stat'], /unknown command stat/],
     [['inspect'], /inspect needs exactly one directory/],
-    [['recover'], /recover needs exactly one cluster name/],
-    [['recover', 'a', 'b'], /recover needs exactly one cluster name/],
-    [['status', '--wait', '5s'], /--wait belongs to recover/],
-    [['recover', 'a', '--withdraw', '--accept-data-loss'], /contradict each other/],
-    [['recover', 'a', '--wait', 'soon'], /--wait/],
+    [['discard'], /discard needs exactly one cluster name/],
+    [['discard', 'a', 'b'], /discard needs exactly one cluster name/],
+    [['discard', 'a', '--keep-state'], /--keep-state belongs to recover; not to discard/],
+    [['recover', 'a', '--accept-data-loss'], /run k8sop-raft recover --keep-state .* run k8sop-raft discard CLUSTER/],
+    [['recover', 'a', '--withdraw'], /run k8sop-raft discard CLUSTER/],
+    [['status', '--wait', '5s'], /--wait belongs to discard, recover/],
+    [['discard', 'a', '--withdraw', '--accept-data-loss'], /contradict each other/],
+    [['discard', 'a', '--wait', 'soon'], /--wait/],
     [['restore', 'state.backup'], /restore < FILE/],
-    [['recover', '--keep-state', '--withdraw'], /--withdraw belongs to recover; not to recover --keep-state/],
+    [['recover', '--keep-state', '--withdraw'], /--withdraw belongs to discard; not to recover/],
     [['status', '--jsn'], /--jsn/],
   ])('%j exits with 2 and prints the usage', async (args, why) => {
     const { code, err } = await command.run(args);
@@ -49,7 +52,7 @@ describe('k8sop-raft with bad input', () => {
 
   it('reports a cluster that does not exist', async () => {
     const stage = await openBusyStage();
-    const missing = await command.run(['recover', 'nothing', '--kubeconfig', stage.kubeconfig]);
+    const missing = await command.run(['discard', 'nothing', '--kubeconfig', stage.kubeconfig]);
     expect(missing).toMatchObject({
       code: 1,
       err: expect.stringContaining('there is no ConfigMap default/raft-nothing: check the cluster'),
@@ -112,19 +115,19 @@ describe('k8sop-raft on a cluster on disk', () => {
 
   it('with --accept-data-loss, lets an empty replica bootstrap after the ConfigMap and all members are lost', async () => {
     const stage = await openBusyStage();
-    const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
-    expect(await command.run(recover)).toMatchObject({ code: 1, err: expect.stringContaining('--accept-data-loss') });
-    const agreeing = command.run([...recover, '--accept-data-loss', '--json', '--wait', '60s']);
+    const discard = ['discard', operatorName, '--kubeconfig', stage.kubeconfig];
+    expect(await command.run(discard)).toMatchObject({ code: 1, err: expect.stringContaining('--accept-data-loss') });
+    const agreeing = command.run([...discard, '--accept-data-loss', '--json', '--wait', '60s']);
     await stage.api.until(paths.configmaps, (byName) => byName.has(`raft-${operatorName}`));
     stage.start(0); // two of three replicas are silent
     const agreed = await agreeing;
     expect(agreed.code).toBe(0);
-    expect(JSON.parse(agreed.out)).toMatchObject({ type: 'recovered', generation: 1, founder: 0, voters: [0] });
+    expect(JSON.parse(agreed.out)).toMatchObject({ type: 'discarded', generation: 1, founder: 0, voters: [0] });
     await writeOfGeneration(stage, 1);
   }, 120_000);
 
   // Invariant `lossless-recovery`.
-  it('recovers a lost majority only with --accept-data-loss, and deletes nothing', async () => {
+  it('discards the state of a lost majority only with --accept-data-loss, and deletes nothing', async () => {
     const stage = await openBusyStage();
     stage.start(0, 1, 2);
     const { clusterId } = await stage.awaitVoters(3);
@@ -147,14 +150,14 @@ describe('k8sop-raft on a cluster on disk', () => {
         `keep the state of replica 2, run npx --no-install k8sop-raft recover ${operatorName}`,
       ),
     });
-    const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
-    const asked = await command.run(recover);
+    const discard = ['discard', operatorName, '--kubeconfig', stage.kubeconfig];
+    const asked = await command.run(discard);
     expect(asked).toMatchObject({ code: 1, out: expect.stringContaining('everything in ctx.replicated is lost') });
     expect(asked.err).toContain('nothing was changed; run it again with --accept-data-loss');
     expect((await stage.record()).generation).toBe(1);
-    const agreed = await command.run([...recover, '--accept-data-loss', '--json']);
+    const agreed = await command.run([...discard, '--accept-data-loss', '--json']);
     expect(agreed.code).toBe(0);
-    expect(JSON.parse(agreed.out)).toMatchObject({ type: 'recovered', clusterId, generation: 2 });
+    expect(JSON.parse(agreed.out)).toMatchObject({ type: 'discarded', clusterId, generation: 2 });
     const record = await stage.awaitVoters(3, 2);
     await writeOfGeneration(stage, 2);
     expect(record).toMatchObject({ clusterId });
@@ -203,13 +206,13 @@ describe('k8sop-raft on a cluster on disk', () => {
     const stage = await openBusyStage();
     stage.start(0, 1, 2);
     await stage.awaitVoters(3);
-    const recover = ['recover', operatorName, '--kubeconfig', stage.kubeconfig];
-    const refused = await command.run([...recover, '--accept-data-loss', '--wait', '1s']);
+    const discard = ['discard', operatorName, '--kubeconfig', stage.kubeconfig];
+    const refused = await command.run([...discard, '--accept-data-loss', '--wait', '1s']);
     expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('no node has found the majority lost') });
     const { abandonUntil = '', ...marked } = await stage.record();
     expect(marked).toMatchObject({ generation: 1, abandon: 1 });
     expect(refused.err).toContain(`The confirmation expires in an hour, at ${abandonUntil}`);
-    expect(await command.run([...recover, '--withdraw'])).toMatchObject({ code: 0 });
+    expect(await command.run([...discard, '--withdraw'])).toMatchObject({ code: 0 });
     expect(Object.keys(await stage.record()).filter((key) => key.startsWith('abandon'))).toEqual([]);
   }, 120_000);
 });

@@ -8,8 +8,8 @@ import { parseDuration } from '@k8sop/runtime/internal';
 import { readProbePort } from '../env.ts';
 import { backupCommand } from './backup-command.ts';
 import type { RaftCommandOutput, RaftCommandStreams } from './command-output.ts';
+import { discardCommand } from './discard-command.ts';
 import { inspectCommand } from './inspect-command.ts';
-import { recoverCommand } from './recover-command.ts';
 import { restoreCommand } from './restore-command.ts';
 import { statusCommand } from './status-command.ts';
 
@@ -34,7 +34,7 @@ const usage = `usage: k8sop-raft COMMAND
       --wait DURATION            for pods that are starting or stopping, default 60s
       --json
 
-  recover CLUSTER [options]      discard ctx.replicated, and allow a new bootstrap: after such a loss, or when the
+  discard CLUSTER [options]      discard ctx.replicated, and allow a new bootstrap: after such a loss, or when the
                                  membership ConfigMap is missing and the unreachable replicas hold no cluster
       --accept-data-loss         confirm; without it the command only prints what would be lost. The confirmation
                                  expires after an hour, unless the ConfigMap was missing
@@ -48,14 +48,17 @@ exit codes: 0 healthy or done; 1 unhealthy, corrupt or not done; 2 usage error
 `;
 
 const commandsOfOption: Readonly<Record<string, readonly string[]>> = {
-  'accept-data-loss': ['recover', 'recover --keep-state', 'restore', 'backup'],
-  wait: ['recover', 'recover --keep-state', 'restore'],
-  'keep-state': ['recover --keep-state'],
-  'data-dir': ['recover --keep-state', 'restore'],
-  namespace: ['recover', 'recover --keep-state'],
-  withdraw: ['recover'],
-  kubeconfig: ['recover'],
+  'accept-data-loss': ['discard', 'recover', 'restore', 'backup'],
+  wait: ['discard', 'recover', 'restore'],
+  'keep-state': ['recover'],
+  'data-dir': ['recover', 'restore'],
+  namespace: ['discard', 'recover'],
+  withdraw: ['discard'],
+  kubeconfig: ['discard'],
 };
+
+const recoverOrDiscard =
+  'recover needs --keep-state. To keep ctx.replicated, run k8sop-raft recover --keep-state in a pod that still has its volume; to discard it, run k8sop-raft discard CLUSTER';
 
 /** @returns the exit code. */
 export async function runRaft(
@@ -106,10 +109,8 @@ function callOf(
   const { json, help, ...forRecovery } = values;
   const [command, ...names] = positionals;
   if (help || command === 'help') return 'help';
-  assertOptionsFit(
-    values['keep-state'] && command === 'recover' ? 'recover --keep-state' : command,
-    Object.keys(forRecovery),
-  );
+  if (command === 'recover' && !values['keep-state']) throw new TypeError(recoverOrDiscard);
+  assertOptionsFit(command, Object.keys(forRecovery));
   const { namespace, kubeconfig, wait, withdraw = false } = forRecovery;
   const acceptDataLoss = forRecovery['accept-data-loss'] ?? false;
   const waitMs = parseDuration(wait ?? '60s', '--wait');
@@ -134,14 +135,14 @@ function callOf(
     case 'status':
       return () => statusCommand(names.length > 0 ? names : [ownProbes()], { json }, output);
     case 'recover': {
-      if (values['keep-state']) {
-        const clusterName = names.length === 0 ? undefined : only('cluster name, or none');
-        return () => restoreCommand({ ...restoring, source: 'ownLog', clusterName }, streams, output);
-      }
+      const clusterName = names.length === 0 ? undefined : only('cluster name, or none');
+      return () => restoreCommand({ ...restoring, source: 'ownLog', clusterName }, streams, output);
+    }
+    case 'discard': {
       if (withdraw && acceptDataLoss) throw new TypeError('--withdraw and --accept-data-loss contradict each other');
       const clusterName = only('cluster name');
       return () =>
-        recoverCommand({ clusterName, namespace, kubeconfig, acceptDataLoss, withdraw, waitMs, json }, output);
+        discardCommand({ clusterName, namespace, kubeconfig, acceptDataLoss, withdraw, waitMs, json }, output);
     }
     case undefined:
       throw new TypeError('a command is missing');

@@ -149,6 +149,12 @@ export class RestorableCluster implements AsyncDisposable {
     }, patience);
   }
 
+  async deleteConfigMap(): Promise<void> {
+    const configMaps = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
+    const signal = AbortSignal.timeout(patience.timeout);
+    await this.#client.delete(configMaps, { namespace: 'default', name: `raft-${this.name}` }, { signal });
+  }
+
   async logged(excerpt: string): Promise<string> {
     return await vi.waitUntil(() => this.lines.find((line) => line.includes(excerpt)), patience);
   }

@@ -27,6 +27,8 @@ const restoreCases = [
 ];
 /** A recovery takes the same steps, and needs three nodes. */
 const recoveryCases = await draw(fc.subarray(restoreCases, { minLength: 6, maxLength: 6 }));
+/** Without the ConfigMap, a restore takes these steps too, after it has created the ConfigMap. */
+const unrecordedCases = await draw(fc.subarray(restoreCases, { minLength: 4, maxLength: 4 }));
 
 /** The uuids of the storage in use and of the quarantined ones. */
 async function uuidsIn(directory: string): Promise<unknown[]> {
@@ -107,4 +109,24 @@ describe.concurrent('whatever fails', { timeout: 180_000 }, () => {
     await cluster.kill(2);
     expect(await uuidsIn(cluster.dataDir(2))).toContain(voters[2]?.uuid);
   });
+
+  it.for(unrecordedCases)(
+    'no empty cluster leads without the ConfigMap: crash $crash, the swap $swap',
+    async (faults, { expect }) => {
+      await using cluster = await RestorableCluster.start(group.client, 3);
+      await cluster.put('a', 'kept');
+      const { clusterId } = await cluster.record();
+      await cluster.loseMajority(0, 1);
+      await cluster.deleteConfigMap();
+      cluster.grants.length = 0;
+
+      const reported = await runUnder(cluster, faults, 2);
+
+      const repeated = await cluster.restore(2);
+      expect([undefined, repeated.code !== 0], repeated.err).toContain(reported);
+      expect(await cluster.formed(2, 3)).toMatchObject({ clusterId, restored: true });
+      await cluster.nextGrant();
+      for (const grant of cluster.grants) expect(grant).toMatchObject({ generation: 2, state: { a: 'kept' } });
+    },
+  );
 });

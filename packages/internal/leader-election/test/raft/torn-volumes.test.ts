@@ -1,12 +1,11 @@
 /** Volumes that were copied file by file under writes: running nodes quarantine them, and `k8sop-raft` brings the map back. */
-import { cp, rename, rm } from 'node:fs/promises';
+import { cp, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { NodeGroup } from './node-group.ts';
 import { RestorableCluster, runCommand } from './restorable-cluster.ts';
 
 const { signal } = new AbortController();
-const configMaps = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
 let group: NodeGroup;
 
 beforeAll(async () => {
@@ -32,10 +31,6 @@ async function tear(
     await rm(log, { recursive: true });
     await rename(copy, log);
   }
-}
-
-async function deleteConfigMap({ name }: RestorableCluster): Promise<void> {
-  await group.client.delete(configMaps, { namespace: 'default', name: `raft-${name}` }, { signal });
 }
 
 describe.concurrent('volumes that were copied under writes', { timeout: 180_000 }, () => {
@@ -67,7 +62,7 @@ describe.concurrent('volumes that were copied under writes', { timeout: 180_000 
   it('wait for a confirmation if the ConfigMap is missing too, also after a restart', async ({ expect }) => {
     await using cluster = await RestorableCluster.start(group.client, 1);
     await tear(cluster, [0]);
-    await deleteConfigMap(cluster);
+    await cluster.deleteConfigMap();
     await cluster.start(0);
     await cluster.kill(0);
     cluster.lines.length = 0;
@@ -83,18 +78,39 @@ describe.concurrent('volumes that were copied under writes', { timeout: 180_000 
   }) => {
     await using cluster = await RestorableCluster.start(group.client, 3);
     await tear(cluster, [0, 1], { intact: [2] });
-    await deleteConfigMap(cluster);
+    await cluster.deleteConfigMap();
     await cluster.start(0, 1, 2);
     expect(await cluster.logged('an earlier cluster is partly quarantined')).toContain('which can be newer: 2');
     const copy = `${cluster.dataDir(2)}-copy`;
     await cp(cluster.dataDir(2), copy, { recursive: true });
     const { stdout } = await runCommand(['backup', copy]);
-    await cluster.kill(1, 2);
-    await rm(cluster.dataDir(2), { recursive: true });
-    await cluster.configMap.vacate(signal);
-    await cluster.nextGrant();
+    cluster.grants.length = 0;
     expect(await cluster.restore(0, stdout)).toMatchObject({ code: 0 });
-    expect((await cluster.nextGrant()).state).toEqual({ early: '1', late: '2' });
+    await cluster.formed(2, 3);
+    await cluster.nextGrant();
+    for (const grant of cluster.grants) expect(grant.state).toEqual({ early: '1', late: '2' });
+    expect(await readdir(cluster.dataDir(2))).toContain('corrupt-1');
+  });
+
+  // Invariant `whole-map`.
+  it('are restored without the ConfigMap once every replica responds, and no empty cluster leads', async ({
+    expect,
+  }) => {
+    await using cluster = await RestorableCluster.start(group.client, 3);
+    await tear(cluster, [0, 1, 2]);
+    await cluster.deleteConfigMap();
+    cluster.grants.length = 0;
+    await cluster.start(0, 1);
+    const { stdout } = await runCommand(['backup', join(cluster.dataDir(0), 'corrupt-1'), '--accept-data-loss']);
+    const early = await cluster.restore(0, stdout, ['--accept-data-loss', '--wait', '1s']);
+    expect(early.err).toMatch(/nothing was changed: .*ConfigMap is missing.* silent replicas may hold a cluster: 2;/);
+    await cluster.start(2);
+    expect((await cluster.restore(0, stdout.subarray(0, -1))).err).toContain('it is truncated');
+    expect(await cluster.configMap.read(signal)).toBeUndefined();
+    expect(await cluster.restore(0, stdout)).toMatchObject({ code: 0 });
+    expect(await cluster.formed(2, 3)).toMatchObject({ restored: true });
+    await cluster.nextGrant();
+    for (const grant of cluster.grants) expect(grant.state).toEqual({ early: '1' });
   });
 
   it('need no confirmation if ctx.replicated was never written', async ({ expect }) => {
@@ -103,7 +119,7 @@ describe.concurrent('volumes that were copied under writes', { timeout: 180_000 
     const { clusterId } = await cluster.record();
     await cluster.kill(0);
     await rm(join(cluster.dataDir(0), 'meta/watermark'));
-    await deleteConfigMap(cluster);
+    await cluster.deleteConfigMap();
     await cluster.start(0);
     expect((await cluster.formed(1, 1)).clusterId).not.toBe(clusterId);
   });

@@ -22,7 +22,7 @@ describe('each entrance', { concurrent: true, timeout: 180_000 }, () => {
   // Only a membership ConfigMap allows a recovery without a backup.
   it.each([
     { ...operator, advice: /the storage of 0, 1 was replaced.*k8sop-raft recover/ },
-    { ...withClient, advice: /the storage of 0, 1 was replaced.*restoreDataDirectory.*k8sop-raft recover/ },
+    { ...withClient, advice: /the storage of 0, 1 was replaced.*restoreDataDirectory.*k8sop-raft discard/ },
     { ...withExpect, advice: /-2: no leader.*from \w+-0, \w+-1.*restoreDataDirectory/ },
     { ...library, advice: /-2: no leader.*from \w+-0, \w+-1.*lost majority/ },
   ])('$name elects no leader after the loss of two disks, and reports the way out', async (entrance) => {

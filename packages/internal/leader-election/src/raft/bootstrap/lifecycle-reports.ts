@@ -1,5 +1,5 @@
 /** Logs why a node without a leader waits, and the way out. `node-lifecycle.ts` decides, and this file only reports. */
-import type { NodeId } from '@k8sop/raft-core';
+import type { ClusterName, NodeId } from '@k8sop/raft-core';
 import { isRestoredCluster } from '@k8sop/raft-core/internal';
 import type { Clock } from '@k8sop/runtime';
 import { redactedMessageOf } from '@k8sop/runtime/internal';
@@ -11,13 +11,13 @@ import type { MembershipConfigMap, MembershipRecord } from './membership-config-
 import { missingVoters } from './missing-voters.ts';
 import { forbiddenVerb, rbacAdvice } from './rbac-advice.ts';
 import {
+  discardCommand,
   intactRemainderAdvice,
   lostMajorityWayOut,
   missingConfigMapAdvice,
   missingVotersAdvice,
   quarantineAdvice,
   type RecoveryAdvice,
-  recoveryCommand,
   restoredClusterAdvice,
   silentReplicasAdvice,
 } from './recovery-advice.ts';
@@ -103,7 +103,7 @@ export class LifecycleReports {
 
   possibleEarlierCluster(why: string): void {
     const { settings, doing, recoveryAdvice } = this.#options;
-    const command = recoveryCommand(settings);
+    const command = discardCommand(settings);
     doing(`${this.#noConfigMapYet(why)}: start them, or ${recoveryAdvice(`run ${command}`)}`);
     const message = `raft: cannot rule out an earlier cluster; start the silent replicas, or ${recoveryAdvice('run the command')}`;
     this.#report('warn', message, { why, command });
@@ -138,16 +138,15 @@ export class LifecycleReports {
     });
   }
 
-  /** A restore needs the membership ConfigMap, which only a bootstrap creates. */
   quarantinedCluster(reason: string, responses: Responses): void {
     const { settings, doing } = this.#options;
     const why = this.#noConfigMapYet(reason);
-    const command = recoveryCommand(settings);
+    const command = discardCommand(settings);
     const remedy = this.#quarantineAdvice(responses);
-    doing(`${why}: ${remedy}. Before the restore, bootstrap an empty cluster with ${command}`);
+    doing(`${why}: ${remedy}. Only if there is no state to keep, run ${command}`);
     this.#report(
       'warn',
-      'raft: an earlier cluster is quarantined; back it up, run the command to bootstrap an empty cluster, and restore the backup',
+      'raft: an earlier cluster is quarantined; back it up, and restore the backup. Only if there is no state to keep, run the command',
       { why, remedy, command },
     );
   }
@@ -156,29 +155,24 @@ export class LifecycleReports {
    * Some copies of the volumes were intact, and the others are quarantined. If the intact ones are a minority, no leader will recreate the
    * ConfigMap, and no empty node bootstraps while they respond.
    */
-  leaderlessRemainder(responses: Responses): void {
+  leaderlessRemainder(cluster: ClusterName, responses: Responses): void {
     if (quarantineHolders(responses).length === 0) {
-      this.#intactRemainder(responses);
+      this.#intactRemainder(cluster, responses);
       return;
     }
-    const lastSteps =
-      'Before the restore, replace the disks of the intact replicas, and bootstrap an empty cluster with the command';
     this.#warnIfLasting(
       'raft: an earlier cluster is partly quarantined, and has neither a leader nor a membership ConfigMap',
-      {
-        remedy: `start any silent replica. If no leader is elected: ${this.#quarantineAdvice(responses)}. ${lastSteps}`,
-        command: recoveryCommand(this.#options.settings),
-      },
+      { remedy: `start any silent replica. If no leader is elected: ${this.#quarantineAdvice(responses)}` },
     );
   }
 
   /** No advice while a peer hears a leader: only this node is cut off then, and the advice would destroy a working cluster. */
-  #intactRemainder(responses: Responses): void {
-    const { settings } = this.#options;
-    const members = [...responses.values()].filter(({ clusterId }) => clusterId !== '');
+  #intactRemainder(cluster: ClusterName, responses: Responses): void {
+    const { settings, recoveryAdvice, canRestore = false } = this.#options;
     if (this.#isLedElsewhere(responses)) return;
+    const survivor = survivorsOf(cluster, responses)[0]?.id;
     this.#warnIfLasting('raft: an earlier cluster has neither a leader nor a membership ConfigMap', {
-      remedy: intactRemainderAdvice(settings, ordinalsOf(members)),
+      remedy: intactRemainderAdvice(settings, { recoveryAdvice, canRestore, survivor }),
     });
   }
 

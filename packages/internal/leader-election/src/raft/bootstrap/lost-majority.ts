@@ -16,6 +16,7 @@
  * This file only proves the loss. `node-lifecycle.ts` decides whether a bootstrap needs a confirmation.
  */
 import {
+  type ClusterName,
   type Electorate,
   type IdentifyAnswer,
   type LogIndex,
@@ -74,7 +75,7 @@ export function quarantineHolders(responses: LossFacts['responses']): readonly S
 }
 
 /** The nodes that have a log of the recorded generation: the highest commit index first, and then the longest log. */
-export function survivorsOf(record: MembershipRecord, responses: LossFacts['responses']): readonly SelfDescription[] {
+export function survivorsOf(record: ClusterName, responses: LossFacts['responses']): readonly SelfDescription[] {
   return [...responses.values()]
     .filter((node) => isOf(record, node) && node.generation === record.generation && (node.lastIndex ?? 0) > 0)
     .sort((a, b) => (b.commit ?? 0) - (a.commit ?? 0) || (b.lastIndex ?? 0) - (a.lastIndex ?? 0));
@@ -144,14 +145,14 @@ function noneCanBeElected(record: MembershipRecord, voters: readonly Member[], f
 }
 
 /** A candidate needs a majority of the voters that it knows, and of both sets while the configuration is joint. */
-function mayBeElected(response: SelfDescription, lost: ReadonlySet<NodeId>): boolean {
+export function mayBeElected(response: SelfDescription, lost: ReadonlySet<NodeId>): boolean {
   const { id, electorate } = response;
   const { voters, outgoing, settled } = electorate;
   const canAgree = (ids: readonly NodeId[]): boolean => ids.length === 0 || hasMajority(ids, (one) => !lost.has(one));
   return !settled || ([...voters, ...outgoing].includes(id) && canAgree(voters) && canAgree(outgoing));
 }
 
-function isOf({ clusterId }: MembershipRecord, response: SelfDescription): boolean {
+function isOf({ clusterId }: ClusterName, response: SelfDescription): boolean {
   return response.clusterId === clusterId;
 }
 

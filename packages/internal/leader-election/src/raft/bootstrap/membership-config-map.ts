@@ -25,7 +25,7 @@ export interface MembershipRecord {
   readonly pendingVoters: readonly Member[] | null;
   /**
    * A person agrees that this generation may be left, and its state lost, as soon as its majority is proven to be lost. Set by
-   * `k8sop-raft recover`; needed for storages on disk only, and void in the next generation.
+   * `k8sop-raft discard`; needed for storages on disk only, and void in the next generation.
    */
   readonly abandon?: number;
   /** When `abandon` expires, in ISO 8601. A stored confirmation of k8sop 0.12.0 or earlier has none, and stays. */
@@ -135,7 +135,7 @@ export class MembershipConfigMap {
   }
 
   /**
-   * Records a user's confirmation, through `k8sop-raft recover`, that no node is left of the cluster whose ConfigMap is
+   * Records a user's confirmation, through `k8sop-raft discard`, that no node is left of the cluster whose ConfigMap is
    * missing. A leader that is left after all overwrites it. False: the ConfigMap names a cluster.
    */
   async vacate(signal: AbortSignal): Promise<boolean> {

@@ -175,7 +175,7 @@ describe('an empty replica that finds no membership ConfigMap', () => {
     expect(newcomer.bootstrapped !== undefined).toBe(bootstraps);
     expect(
       newcomer.doing.endsWith(
-        'silent: 1: start them, or run npx --no-install k8sop-raft recover c --namespace default',
+        'silent: 1: start them, or run npx --no-install k8sop-raft discard c --namespace default',
       ),
     ).toBe(!bootstraps);
   });
@@ -403,7 +403,7 @@ describe('a member without a leader', () => {
   ])('names $whom, and the way out', async ({ peers, why, ...configuration }) => {
     await using node = await started(configuration, peers);
     await node.clock.advanceAsync(30_000);
-    const remedy = expect.stringMatching(/original volumes.*permanently lost.*empty volumes.*k8sop-raft recover c/);
+    const remedy = expect.stringMatching(/original volumes.*permanently lost.*empty volumes.*k8sop-raft discard c/);
     expect(node.diagnoses).toEqual([{ why, remedy }]);
   });
 

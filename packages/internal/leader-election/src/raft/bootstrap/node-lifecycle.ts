@@ -11,7 +11,7 @@
  *
  * | ConfigMap    | Volumes         | Result                                        | The way out in the log                          |
  * | ------------ | --------------- | --------------------------------------------- | ----------------------------------------------- |
- * | absent       | an I or a Q     | waits                                         | back up those volumes, begin empty, and restore |
+ * | absent       | an I or a Q     | waits                                         | restore or recover                              |
  * | absent       | EEE             | begins empty: a first install                 |                                                 |
  * | absent       | EES             | after 40 s, begins empty if a first install   | start the silent replica, or confirm            |
  * | absent       | ESS             | waits                                         | start the silent replicas, or confirm           |
@@ -62,6 +62,12 @@ export type Outlook = 'forming' | 'lost' | undefined;
 
 /** May stop the node, and then resolves with the storage on which it begins again. A rejection is fatal. */
 export type StorageChange = () => Promise<OpenedStorage | undefined>;
+
+export interface UnrecordedReplicas {
+  readonly wanted: readonly NodeId[];
+  /** By the id that was asked, with our own. A node that did not respond is absent. */
+  readonly responses: ReadonlyMap<NodeId, SelfDescription>;
+}
 
 type CheckOutcome = 'settled' | 'waits' | 'suspects' | 'superseded';
 
@@ -137,6 +143,11 @@ export class NodeLifecycle {
   async askReplicas(record: MembershipRecord, reading: ReplicaReading): Promise<ReadonlyMap<NodeId, SelfDescription>> {
     const { node, settings } = this.#options;
     return await this.#askAll(idsToAsk(record, settings, reading), await node.memberState());
+  }
+
+  /** Without a ConfigMap: the wanted replicas, and the Identify responses of each replica that may belong to a cluster. */
+  async askWithoutRecord(reading: ReplicaReading): Promise<UnrecordedReplicas> {
+    return await this.#askWithoutRecord(reading, await this.#options.node.memberState());
   }
 
   /** For a leader that finds another cluster in the ConfigMap: why that cluster may be alive; undefined when it cannot be. */
@@ -235,8 +246,7 @@ export class NodeLifecycle {
     const nowMs = clock.nowMs();
     const reading = await replicas(signal);
     const set = typeof reading === 'object' ? reading : undefined;
-    const wanted = wantedIds(settings, reading);
-    const responses = await this.#askAll([...wanted, ...(listedIds(settings) ?? firstIds(mostVoters))], memberState);
+    const { wanted, responses } = await this.#askWithoutRecord(reading, memberState);
     const verdict = bootstrapVerdict({
       selfId: id,
       responses,
@@ -257,7 +267,7 @@ export class NodeLifecycle {
       this.#outlook = undefined;
       this.#reports.joiningWithoutConfigMap(why);
       const admission = await this.#join(verdict, responses);
-      if (admission === 'noLeader') this.#reports.leaderlessRemainder(responses);
+      if (admission === 'noLeader') this.#reports.leaderlessRemainder(verdict, responses);
       return admission === 'joined' ? 'settled' : 'waits';
     }
     this.#unrecordedAtMs ??= nowMs;
@@ -364,6 +374,13 @@ export class NodeLifecycle {
       kept: storage.setAside ?? 'nothing (memory)',
     });
     return storage;
+  }
+
+  async #askWithoutRecord(reading: ReplicaReading, memberState: MemberState): Promise<UnrecordedReplicas> {
+    const { settings } = this.#options;
+    const wanted = wantedIds(settings, reading);
+    const responses = await this.#askAll([...wanted, ...(listedIds(settings) ?? firstIds(mostVoters))], memberState);
+    return { wanted, responses };
   }
 
   /** The Identify responses of these nodes, and this node's own. */

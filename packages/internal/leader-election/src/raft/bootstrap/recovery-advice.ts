@@ -1,4 +1,4 @@
-/** The ways out of a lost majority that a node logs. The command `k8sop-raft recover` is not on the `PATH` of a pod. */
+/** The ways out of a lost majority that a node logs. The command `k8sop-raft` is not on the `PATH` of a pod. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Member, type NodeId, ordinalOf } from '@k8sop/raft-core';
@@ -33,12 +33,16 @@ function raftCommand({ namespace, set, id, peers }: CommandSettings, container?:
   return `kubectl exec --namespace ${namespace} ${target} -- node '${file}'`;
 }
 
-/** The command that discards the state. */
-export function recoveryCommand(settings: CommandSettings): string {
-  return `${raftCommand(settings)} recover ${settings.clusterName} --namespace ${settings.namespace}`;
+function clusterCommand(command: 'discard' | 'recover', settings: CommandSettings): string {
+  return `${raftCommand(settings)} ${command} ${settings.clusterName} --namespace ${settings.namespace}`;
 }
 
-const copiesSection = 'node_modules/@k8sop/operator/docs/how-to/back-up-and-recover.md#copies-of-running-pods';
+export function discardCommand(settings: CommandSettings): string {
+  return clusterCommand('discard', settings);
+}
+
+const page = 'node_modules/@k8sop/operator/docs/how-to/back-up-and-recover.md';
+const copiesSection = `${page}#copies-of-running-pods`;
 
 export interface QuarantineFacts {
   /** The ordinals of the replicas that have quarantined a state. */
@@ -72,20 +76,23 @@ export function quarantineAdvice(
 export const silentReplicasAdvice: string = 'start any silent replica on its original volume, and check the network';
 
 /** For a member that knows no leader, which would recreate the ConfigMap. */
-export const missingConfigMapAdvice: string = `${silentReplicasAdvice}. A leader recreates the ConfigMap. If none is elected, see ${copiesSection}`;
+export const missingConfigMapAdvice: string = `${silentReplicasAdvice}. A leader recreates the ConfigMap. If none is elected, see ${page}`;
 
 /** For replicas that have a log, but neither a majority nor a membership ConfigMap. Once all replicas are empty, they bootstrap. */
-export function intactRemainderAdvice({ dataDir }: Pick<RaftSettings, 'dataDir'>, intact: string): string {
-  const lastResort =
-    dataDir === undefined
-      ? 'restart all replicas, which discards the replicated state'
-      : `back up the replicas ${intact} (see ${copiesSection}), and then replace their disks. The cluster begins empty, until you restore the best backup`;
-  return `${silentReplicasAdvice}. Only if no replica leads then: ${lastResort}`;
+export function intactRemainderAdvice(
+  settings: CommandSettings & Pick<RaftSettings, 'dataDir'>,
+  { recoveryAdvice, canRestore, survivor }: LostMajorityFacts,
+): string {
+  const first = `${silentReplicasAdvice}. Only if no replica leads then`;
+  if (settings.dataDir === undefined) return `${first}: restart all replicas, which discards the replicated state`;
+  if (canRestore && survivor !== undefined)
+    return `${first}: keep the state of replica ${ordinalOf(survivor)} with ${keepStateCommand(settings, survivor)}`;
+  return `${first}: ${recoveryAdvice('replace the disks of all replicas, which discards the replicated state')}`;
 }
 
 /** The command that continues with the state of the replica `id`, where it must run. */
 function keepStateCommand(settings: CommandSettings, id: NodeId): string {
-  return `${recoveryCommand({ ...settings, id })} --keep-state`;
+  return `${clusterCommand('recover', { ...settings, id })} --keep-state`;
 }
 
 export interface LostMajorityFacts {
@@ -110,7 +117,7 @@ export function lostMajorityWayOut(
   const first = canRestore
     ? 'restore the volumes, start a replica that still has its own, or use k8sop-raft restore with a backup. Only if there is no state to keep, '
     : 'restore the volumes, or ';
-  return { command: recoveryCommand(settings), wayOut: (run) => `${first}${recoveryAdvice(run)}` };
+  return { command: discardCommand(settings), wayOut: (run) => `${first}${recoveryAdvice(run)}` };
 }
 
 /** The way out for a node that needs missing voters. A recovery begins only once the ConfigMap's voters have lost their majority. */
@@ -124,7 +131,7 @@ export function missingVotersAdvice(
   const recorded = new Set([...voters, ...(pendingVoters ?? [])].map(({ id }) => ordinalOf(id)));
   const ordinals = [...recorded].join(', ');
   const keepStep = `start a majority of the replicas ${ordinals} on empty volumes, and keep the state of this one with ${keepStateCommand(settings, settings.id)}`;
-  const discardStep = `start the replicas ${ordinals} on empty volumes, and discard the replicated state with ${recoveryCommand(settings)}`;
+  const discardStep = `start the replicas ${ordinals} on empty volumes, and discard the replicated state with ${discardCommand(settings)}`;
   return (
     'start them on their original volumes, also if they were scaled away. Only if those volumes are permanently lost and no replica leads: ' +
     `back up the remaining volumes, ${canRestore ? keepStep : recoveryAdvice(discardStep)}`

@@ -170,7 +170,7 @@ it.each(emptyBeginnings)(
 );
 
 it.each([
-  { volumes: 'EEE', advice: /the majority is lost.*k8sop-raft\S* recover/ },
+  { volumes: 'EEE', advice: /the majority is lost.*k8sop-raft\S* discard/ },
   { volumes: 'EES', advice: /^(?!.*the majority is lost)/ },
 ])('after a reinstall of a cluster with a state, $volumes advises $advice', async ({ volumes, advice }) => {
   const replicas = replicasOf(volumes);
@@ -180,7 +180,7 @@ it.each([
 
 describe('an empty replica beside one intact volume, without the ConfigMap', () => {
   it.each([
-    { storage: 'disk', dataDir: '/data', advice: /back up the replicas 0 .* replace their disks.* begins empty/ },
+    { storage: 'disk', dataDir: '/data', advice: /keep the state of replica 0 with .* recover c .*--keep-state$/ },
     { storage: 'memory', dataDir: null, advice: /restart all replicas, which discards the replicated state/ },
   ])('names the way out for $storage storage', async ({ dataDir, advice }) => {
     const replicas = replicasOf('IEE');

@@ -19,7 +19,10 @@ export type RestoreSource = 'backup' | 'ownLog';
 
 export interface RestoreFacts {
   readonly source: RestoreSource;
+  /** As stored, or as presumed if the ConfigMap is missing. */
   readonly record: MembershipRecord;
+  /** If the ConfigMap is missing: why a cluster may be alive, whatever the presumed record says. */
+  readonly doubt?: string | undefined;
   readonly self: SelfDescription;
   /** By the id that was asked, with our own. A node that did not respond is absent. */
   readonly responses: ReadonlyMap<number, SelfDescription>;
@@ -41,7 +44,8 @@ export interface RestoreVerdict {
 }
 
 export function restoreVerdict(facts: RestoreFacts): RestoreVerdict {
-  const { source, record, self, responses, heldMs } = facts;
+  const { source, record, doubt, self, responses, heldMs } = facts;
+  if (doubt !== undefined) return { type: 'pending', why: `the membership ConfigMap is missing, and ${doubt}` };
   if (source === 'backup' && isOnlyVoter(facts)) return { type: 'proven', why: 'this replica is the only voter' };
   const loss = lostMajority(record, { responses, isGone: () => false, heldMs, promiseMs: self.promiseMs });
   const isLed = [...responses.values()].some((response) => hearsLeader(response, response.promiseMs));

@@ -8,8 +8,10 @@
  * 4. **Settle**, before the node listens again: adopt the sealed storage if the ConfigMap names it, and quarantine it otherwise. A start
  *    after a crash does the same.
  *
- * The initial member never exists without its data, so no reconcile sees an empty or partial map.
+ * The initial member never exists without its data, so no reconcile sees an empty or partial map. If the ConfigMap is missing, step 3
+ * first creates it with the content of `presumed-record.ts`.
  */
+import { randomUUID } from 'node:crypto';
 import { isRaftError, RaftError } from '@k8sop/raft-core';
 import { sleep } from '@k8sop/runtime';
 import { redactedMessageOf } from '@k8sop/runtime/internal';
@@ -21,6 +23,7 @@ import { forbiddenVerb, rbacAdvice } from '../bootstrap/rbac-advice.ts';
 import { type MapSize, memoryShortage } from '../protocol/map-size.ts';
 import type { OpenedStorage } from '../protocol/participating-node.ts';
 import type { RestorableNode, StagedStorage } from '../protocol/restorable-node.ts';
+import { presumedRecord, unrecordedDoubt } from './presumed-record.ts';
 import {
   isMarkedByOwnLeader,
   possibleLoss,
@@ -33,7 +36,7 @@ import {
 export interface StateRestoreOptions
   extends Pick<NodeLifecycleOptions, 'configMap' | 'settings' | 'replicas' | 'clock' | 'signal' | 'doing' | 'log'> {
   readonly node: RestorableNode;
-  readonly lifecycle: Pick<NodeLifecycle, 'askReplicas' | 'interrupt'>;
+  readonly lifecycle: Pick<NodeLifecycle, 'askReplicas' | 'askWithoutRecord' | 'interrupt'>;
   /** The container's memory limit; 0 if there is none. */
   readonly memoryLimitBytes: () => number;
 }
@@ -53,7 +56,8 @@ export interface RestoreResult {
 }
 
 interface Survey {
-  readonly stored: StoredRecord;
+  /** Undefined: the ConfigMap is missing. */
+  readonly stored: StoredRecord | undefined;
   readonly facts: RestoreFacts;
 }
 
@@ -63,6 +67,7 @@ const retryMs = 1_000;
 
 export class StateRestore {
   readonly #options: StateRestoreOptions;
+  readonly #newClusterId = randomUUID();
   #isRunning = false;
 
   constructor(options: StateRestoreOptions) {
@@ -166,10 +171,14 @@ export class StateRestore {
     return writable;
   }
 
-  /** Writes the same content. A node that stopped, and then may not write the ConfigMap, could neither commit nor cancel. */
-  async #rewrite(stored: StoredRecord, facts: RestoreFacts): Promise<StoredRecord> {
+  /** Writes the content of the proof. A node that stopped, and then may not write the ConfigMap, could neither commit nor cancel. */
+  async #rewrite(stored: StoredRecord | undefined, facts: RestoreFacts): Promise<StoredRecord> {
     const { configMap, settings } = this.#options;
-    const written = await this.#update(stored, facts, (record) => record).catch((error: unknown) => {
+    const write =
+      stored === undefined
+        ? this.#request((signal) => configMap.create(facts.record, signal))
+        : this.#update(stored, facts, (record) => record);
+    const written = await write.catch((error: unknown) => {
       if (forbiddenVerb(error) === undefined) throw error;
       throw new Error(`${redactedMessageOf(error)}; ${rbacAdvice(settings)}`, { cause: error });
     });
@@ -244,18 +253,21 @@ export class StateRestore {
   async #survey(source: RestoreSource, heldMs: number): Promise<Survey> {
     const { node, lifecycle, configMap, replicas } = this.#options;
     const stored = await this.#request((signal) => configMap.read(signal));
-    if (stored === undefined) {
-      throw new Error(
-        `ConfigMap ${configMap.name} is missing; a leader recreates it within 10 s. If the majority is lost too, save a stopped ` +
-          "survivor's volume with k8sop-raft backup DIR, and restore that file into a new installation",
-      );
-    }
     const reading = await this.#request(replicas);
-    const others = await lifecycle.askReplicas(stored.record, reading);
-    const self = describeNode(await node.describe());
-    const responses = new Map(others).set(self.id, self);
-    const wanted = typeof reading === 'object' ? reading.replicas : undefined;
-    return { stored, facts: { source, record: stored.record, self, responses, replicas: wanted, heldMs } };
+    const set = typeof reading === 'object' ? reading : undefined;
+    const factsWith = async (others: RestoreFacts['responses']): Promise<Omit<RestoreFacts, 'record'>> => {
+      const self = describeNode(await node.describe());
+      return { source, self, responses: new Map(others).set(self.id, self), replicas: set?.replicas, heldMs };
+    };
+    if (stored !== undefined) {
+      const { record } = stored;
+      return { stored, facts: { ...(await factsWith(await lifecycle.askReplicas(record, reading))), record } };
+    }
+    const { wanted, responses } = await lifecycle.askWithoutRecord(reading);
+    const facts = await factsWith(responses);
+    const unrecorded = { wanted, responses: facts.responses, hasSurplusPods: set?.hasSurplus ?? false };
+    const record = presumedRecord(unrecorded, this.#newClusterId);
+    return { stored, facts: { ...facts, record, doubt: unrecordedDoubt(unrecorded) } };
   }
 
   #request<T>(send: (signal: AbortSignal) => Promise<T>): Promise<T> {

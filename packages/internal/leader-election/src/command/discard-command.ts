@@ -1,5 +1,5 @@
 /**
- * `k8sop-raft recover` without `--keep-state`: a person confirms that a generation may be abandoned. The command only marks the membership ConfigMap. A
+ * `k8sop-raft discard`: a person confirms that a generation may be abandoned. The command only marks the membership ConfigMap. A
  * node bootstraps the next generation once it has proven, from inside the network, that the majority is permanently lost. If the
  * ConfigMap is missing, the confirmation lets an empty node bootstrap without waiting for the silent replicas.
  */
@@ -14,7 +14,7 @@ import {
 } from '../raft/bootstrap/membership-config-map.ts';
 import type { RaftCommandOutput } from './command-output.ts';
 
-export interface RecoverOptions {
+export interface DiscardOptions {
   readonly clusterName: string;
   /** @default `POD_NAMESPACE`, else the service account's, else 'default' */
   readonly namespace: string | undefined;
@@ -32,7 +32,7 @@ const pollMs = 500;
 const confirmationMs = 60 * 60_000;
 
 /** @returns 0 once the next generation is bootstrapped, or the confirmation withdrawn; 1 otherwise. */
-export async function recoverCommand(options: RecoverOptions, output: RaftCommandOutput): Promise<number> {
+export async function discardCommand(options: DiscardOptions, output: RaftCommandOutput): Promise<number> {
   const { clusterName, kubeconfig } = options;
   const namespace = options.namespace ?? readPodEnvironment().namespace;
   const cluster = readClusterEnvironment();
@@ -68,14 +68,14 @@ export async function recoverCommand(options: RecoverOptions, output: RaftComman
   }
   const founder = next.founder.id - 1;
   const text = `cluster ${clusterName}: ${founder} bootstrapped generation ${next.generation}; the others join it automatically\n`;
-  output.out(options.json ? `${JSON.stringify({ ...summary(next), type: 'recovered' })}\n` : text);
+  output.out(options.json ? `${JSON.stringify({ ...summary(next), type: 'discarded' })}\n` : text);
   return 0;
 }
 
 /** The ConfigMap is missing, and a person confirms that no cluster is left: an empty node may bootstrap. */
 async function bootstrapAgain(
   configMap: MembershipConfigMap,
-  { clusterName, waitMs, json }: RecoverOptions,
+  { clusterName, waitMs, json }: DiscardOptions,
   signal: AbortSignal,
   output: RaftCommandOutput,
 ): Promise<number> {
@@ -89,7 +89,7 @@ async function bootstrapAgain(
     return 1;
   }
   const text = `cluster ${clusterName}: recorded as ${found.clusterId}, generation ${found.generation}\n`;
-  output.out(json ? `${JSON.stringify({ ...summary(found), type: 'recovered' })}\n` : text);
+  output.out(json ? `${JSON.stringify({ ...summary(found), type: 'discarded' })}\n` : text);
   return 0;
 }
 
@@ -101,8 +101,8 @@ function missing(configMap: MembershipConfigMap): never {
   throw new RaftError(
     'RAFT_INVALID_INPUT',
     `there is no ConfigMap ${configMap.name}: check the cluster's name, as given to RaftConfig, and --namespace. If it was deleted, ` +
-      `a leader recreates it within 10 s. If no member of an earlier cluster can come back, run this again with ` +
-      `--accept-data-loss: then an empty pod bootstraps a new cluster`,
+      `a leader recreates it within 10 s, and k8sop-raft restore works without it. If there is no state to keep, and no member of ` +
+      `an earlier cluster can come back, run this again with --accept-data-loss: then an empty pod bootstraps a new cluster`,
   );
 }
 
@@ -145,7 +145,7 @@ function textOf(clusterName: string, { clusterId, generation, voters }: Membersh
   const ordinals = voters.map(({ id }) => id - 1).join(', ');
   return (
     `cluster ${clusterName} (${clusterId}), generation ${generation}, voters ${ordinals}\n` +
-    `Recovery abandons this generation: everything in ctx.replicated is lost, and data directories that still\n` +
+    `The command abandons this generation: everything in ctx.replicated is lost, and data directories that still\n` +
     `hold it are quarantined (corrupt-<n>), not deleted. Your custom resources are not touched.\n` +
     `It happens only if a majority of the voters' pods respond with empty storage, within an hour of the confirmation.\n` +
     `To keep the state of an operator instead, run recover --keep-state in a pod that still has its volume, or restore a backup.\n`
