@@ -2,9 +2,12 @@
 import { expect, it } from 'vitest';
 import { BoundedMap } from '../src/bounded-map.ts';
 import { SharedInformers } from '../src/cache/shared-informers.ts';
+import { systemClock } from '../src/clock.ts';
 import { AppliedConfigurations, configurationOf } from '../src/write/applied-configurations.ts';
 import { DeleteWriter } from '../src/write/delete-writer.ts';
 import { LargeApplies } from '../src/write/large-applies.ts';
+import { OwnWrites } from '../src/write/own-writes.ts';
+import { RecordingClient } from '../src/write/recording-client.ts';
 import { WriteCaches } from '../src/write/write-caches.ts';
 import { configMap, configMapKind, TestCluster } from './test-cluster.ts';
 
@@ -17,10 +20,12 @@ it.for([
   { behaviour: 'a delete that is denied keeps the record of the last apply', denials: 1, isKept: true },
 ])('$behaviour', async ({ denials, isKept }) => {
   await using cluster = await TestCluster.start({ controllers: 'none' });
-  const { client, server } = cluster;
-  await using informers = new SharedInformers({ client });
+  const { server } = cluster;
+  await using informers = new SharedInformers({ client: cluster.client });
   const configurations = new AppliedConfigurations(() => true);
   const caches = new WriteCaches(informers);
+  const ownWrites = new OwnWrites({ clock: systemClock });
+  const client = new RecordingClient({ client: cluster.client, caches, ownWrites, currentReport: () => undefined });
   const ports = { client, caches, configurations, deletedApplies: new BoundedMap(10), large: new LargeApplies() };
   const request = requestOf('info');
   const { object } = await client.apply(configMapKind, request.desired, options);

@@ -17,12 +17,9 @@ import {
   SharedInformers,
 } from '@k8sop/runtime';
 import {
-  ConsistentWriter,
   ControllerHost,
   type ManagedController,
-  observeWrites,
   openGate,
-  OwnWrites,
   PrometheusMetrics,
   systemClock,
   systemRandom,
@@ -206,7 +203,6 @@ async function runElected(
   election: OpenElection,
   signal: AbortSignal,
 ): Promise<void> {
-  const ownWrites = new OwnWrites(ports);
   const ownManagers = new Set(controllers.map(({ spec }) => spec.fieldManager));
   const earlierManagers = new Set(controllers.flatMap(({ spec }) => spec.earlier?.fieldManagers ?? []));
   const storedObjects = new StoredObjectCheck(ports.logger);
@@ -218,12 +214,6 @@ async function runElected(
     onInformer: (informer) => storedObjects.watch(informer),
   });
   const serving = settings.webhooks?.serving;
-  const writer = new ConsistentWriter({
-    ...ports,
-    client: observeWrites(ports.client, informers),
-    informers,
-    ownWrites,
-  });
   const { gate, replicated = noReplication, liveChecks = [], readyChecks = [], pages = {} } = election;
   const { drainTimeoutMs } = settings;
   const probes = probesFor(settings.probes, environment);
@@ -253,7 +243,7 @@ async function runElected(
       ...(drainTimeoutMs === undefined ? {} : { drainTimeoutMs }),
       ...(probes === undefined ? {} : { probes }),
     },
-    { ...ports, informers, writer, ownWrites, gate, replicated },
+    { ...ports, informers, gate, replicated },
   );
   await manager.run({ signal });
 }

@@ -10,8 +10,8 @@ import { assertNotHeadless, dropsClusterIP } from './headless-service.ts';
 import { keepReplicas } from './kept-replicas.ts';
 import type { ApplyRequest, ApplyResult, ResolvedConflicts } from './object-writer.ts';
 import type { PatchEntries } from './patch-entries.ts';
+import { type RecordingClient, returnsStoredObject } from './recording-client.ts';
 import { ApplyAttempts, type Retry, type Sent } from './send-apply.ts';
-import { returnsStoredObject, TrackedClient } from './tracked-client.ts';
 import type { SeenObject } from './write-caches.ts';
 import type { WritePorts } from './write-ports.ts';
 
@@ -53,7 +53,7 @@ export class OpenApply<T extends KubeObject> implements Disposable {
   readonly #seen: SeenObject<T>;
   readonly #ports: OpenApplyPorts;
   readonly #apply: Apply<T>;
-  readonly #client: TrackedClient;
+  readonly #client: RecordingClient;
   readonly #attempts: ApplyAttempts<T>;
   readonly #releases: readonly (() => void)[];
   #stage: Stage<T> = { type: 'unprepared' };
@@ -62,7 +62,7 @@ export class OpenApply<T extends KubeObject> implements Disposable {
     this.#seen = seen;
     this.#ports = ports;
     this.#apply = apply;
-    this.#client = new TrackedClient(ports, apply.request);
+    this.#client = ports.client.for(apply.request);
     this.#attempts = new ApplyAttempts(this.#client, apply.request);
     this.#releases = releases;
   }

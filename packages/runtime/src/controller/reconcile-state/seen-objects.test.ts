@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { objectId } from '../../object/object-key.ts';
-import { type EarlierState, SeenObjects } from './seen-objects.ts';
+import type { EarlierState, Update } from '../../write/write-record.ts';
+import { SeenObjects } from './seen-objects.ts';
 import { effectOfDelete, effectOfUpdate } from '../report/write-effect.ts';
 
 function secret(name: string, sizeBytes: number, metadata: object = {}): KubeObject {
@@ -38,7 +39,13 @@ describe('true-report: after the content of an object was dropped', () => {
   const dropped = (object: KubeObject) => statesAfter([object, secret('large', 3_000_000)]).slice(0, 1);
   const labels = { team: 'a' };
   const paths = () => [['metadata', 'labels', 'team']];
-  const patch = { subresource: undefined, lock: undefined, explains: () => false, paths };
+  const patchTo = (object: KubeObject): Update => ({
+    type: 'updated',
+    result: { object, created: false },
+    lock: undefined,
+    explains: () => false,
+    paths,
+  });
 
   it('a deletion of the terminating object is no change', () => {
     const object = secret('a', 10, { deletionTimestamp: '2026-01-01T00:00:00Z' });
@@ -47,13 +54,13 @@ describe('true-report: after the content of an object was dropped', () => {
 
   it('a patch that keeps the resourceVersion is no change', () => {
     const object = secret('a', 10, { labels });
-    expect(effectOfUpdate(patch, dropped(object), { object, created: false })).toBeUndefined();
+    expect(effectOfUpdate(patchTo(object), undefined, dropped(object))).toBeUndefined();
   });
 
   it('any other patch has an unknown effect, also if a cache has an older state', () => {
     const cached = { object: secret('a', 10, { resourceVersion: '4' }), metadataOnly: false };
     const earlier = [cached, ...dropped(secret('a', 10, { labels }))];
     const object = secret('a', 20, { labels, resourceVersion: '6' });
-    expect(effectOfUpdate(patch, earlier, { object, created: false })?.action).toBe('unknown');
+    expect(effectOfUpdate(patchTo(object), undefined, earlier)?.action).toBe('unknown');
   });
 });

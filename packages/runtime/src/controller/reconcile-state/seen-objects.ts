@@ -2,15 +2,7 @@
 import type { KubeObject } from '../../object/kube-object.ts';
 import { estimateBytes } from '../../object/large-values.ts';
 import { objectId } from '../../object/object-key.ts';
-
-/** A state of an object before a request. */
-export interface EarlierState {
-  readonly object: KubeObject;
-  /** Whether `object` lacks all but its metadata. */
-  readonly metadataOnly: boolean;
-  /** Whether that metadata has only `uid`, `resourceVersion` and `deletionTimestamp`. These still prove that a write changed nothing. */
-  readonly versionOnly?: boolean;
-}
+import type { EarlierState } from '../../write/write-record.ts';
 
 interface Entry {
   /** Copied when the response arrives, because the handler may edit the object. */

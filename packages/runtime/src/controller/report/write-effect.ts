@@ -3,27 +3,16 @@
  * work of another writer. So an update is known to have changed its object only by the proofs of `own-change.ts`, or if a field that a
  * patch names has changed.
  */
-import type { DeleteResult, WriteResult } from '../../client/kube-client.ts';
+import type { DeleteResult } from '../../client/kube-client.ts';
 import { delaysDeletion } from '../../object/delays-deletion.ts';
 import type { FieldChange } from '../../object/field-changes.ts';
 import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonValue, type KubeObject } from '../../object/kube-object.ts';
 import { contentChanges, rollsPods, statusChanges } from '../../object/object-changes.ts';
 import { isNewerVersion } from '../../object/resource-version.ts';
-import type { FieldPath } from '../../write/own-change.ts';
+import type { EarlierState, Update } from '../../write/write-record.ts';
 import { withFieldsOf } from './with-fields-of.ts';
-import type { EarlierState } from '../reconcile-state/seen-objects.ts';
 import type { WriteEffect } from '../reconcile-state/write-log.ts';
-
-export interface Update {
-  readonly subresource: string | undefined;
-  /** The resourceVersion that the request has as its precondition. */
-  readonly lock: string | undefined;
-  /** Whether the request alone leads from `before` to `after`. */
-  readonly explains: (before: KubeObject, after: KubeObject) => boolean;
-  /** The fields that a patch writes. */
-  readonly paths?: () => readonly FieldPath[];
-}
 
 export const unknownEffect: WriteEffect = { action: 'unknown', fields: [] };
 const deletion: WriteEffect = { action: 'deletes', fields: [] };
@@ -34,11 +23,12 @@ const lastApplied = 'metadata.annotations["kubectl.kubernetes.io/last-applied-co
 /** The effect of an apply or a patch; undefined if it changed nothing. */
 export function effectOfUpdate(
   update: Update,
+  subresource: string | undefined,
   earlier: readonly EarlierState[],
-  { object: after, created }: WriteResult<KubeObject>,
 ): WriteEffect | undefined {
+  const { result, lock, explains } = update;
+  const { object: after, created } = result;
   if (created) return { action: 'creates', fields: [] };
-  const { subresource, lock, explains } = update;
   const { uid, resourceVersion, deletionTimestamp } = after.metadata;
   const states = earlier.filter(({ object }) => object.metadata.uid === uid);
   // The write that removes the last finalizer stores no new version.
@@ -46,9 +36,9 @@ export function effectOfUpdate(
   if (lock === undefined ? hasVersion(states, resourceVersion) : lock === resourceVersion) return undefined;
   const comparable = comparableStates(states);
   const bases = comparable.filter(({ object }) =>
-    lock === undefined ? explains(object, after) : object.metadata.resourceVersion === lock,
+    lock === undefined ? explains(object) : object.metadata.resourceVersion === lock,
   );
-  if (lock === undefined && bases.length === 0) return effectOnPatchedFields(update, comparable, after);
+  if (lock === undefined && bases.length === 0) return effectOnPatchedFields(update, subresource, comparable);
   const before = bases.find(({ metadataOnly }) => !metadataOnly)?.object;
   if (subresource === 'status') return { action: 'status', fields: before ? statusFields(before, after) : [] };
   return before === undefined ? { action: 'changes', fields: [] } : effectOnContent(before, after);
@@ -56,9 +46,9 @@ export function effectOfUpdate(
 
 /** Something else has changed the object too, so only the fields of the request are compared. */
 function effectOnPatchedFields(
-  { subresource, paths }: Update,
+  { result: { object: after }, paths }: Update,
+  subresource: string | undefined,
   states: readonly EarlierState[],
-  after: KubeObject,
 ): WriteEffect {
   const byAge = newestFirst(states);
   const state = byAge.find(({ metadataOnly }) => !metadataOnly) ?? byAge[0];
