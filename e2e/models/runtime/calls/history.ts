@@ -1,11 +1,14 @@
 /**
  * Random histories of correct handlers that write one object or the status several times, catch each error, and meet other people's objects
- * under the names of their children. Pure.
+ * under the names of their children. They also write with `ctx.client`, and their watches may lag. Pure.
  */
 import { Dice } from '../programs/history.ts';
 
 export const kindNames = ['ConfigMap', 'Secret', 'NetworkPolicy'] as const;
-export const names = ['one', 'two'] as const;
+export const childNames = ['one', 'two'] as const;
+/** `ctx.client` creates these: the first with an owner reference, and the second without one. */
+const rawNames = ['raw-child', 'scratch'] as const;
+export const names = [...childNames, ...rawNames] as const;
 export const keys = ['x', 'y'] as const;
 export const statusFields = ['value', 'tags', 'entries'] as const;
 
@@ -35,10 +38,17 @@ export interface SetStatus {
   readonly spreads: boolean;
 }
 
+/** A write of `ctx.client`. The handler ignores that the object is missing for a patch, or exists for a create. */
+export interface RawWrite extends Target {
+  readonly member: 'client';
+  readonly verb: 'create' | 'apply' | 'mergePatch' | 'jsonPatch' | 'delete';
+}
+
 export type Call =
+  | RawWrite
   | Apply
   | SetStatus
-  | (Target & { readonly member: 'delete'; readonly byUid: boolean; readonly owned?: true })
+  | (Target & { readonly member: 'delete'; readonly byUid: boolean; readonly owned?: boolean })
   | { readonly member: 'prune'; readonly kind: KindName };
 
 /** An object that a user creates, unless its name is taken. */
@@ -49,6 +59,8 @@ export interface Stranger extends Target {
 export interface Round {
   readonly strangers: readonly Stranger[];
   readonly restarts: boolean;
+  /** The watches of the children deliver nothing during the calls. */
+  readonly lags: boolean;
   /** The calls of one reconcile. */
   readonly calls: readonly Call[];
 }
@@ -65,9 +77,9 @@ export function generateHistory(seed: number): History {
   const ownsKinds = dice.chance(0.75);
   const several = <T>(most: number, make: () => T): T[] => Array.from({ length: dice.below(most + 1) }, make);
   // Most calls of a history name one object, so that they meet.
-  const usual = { kind: dice.pick(...kindNames), name: dice.pick(...names) };
+  const usual = { kind: dice.pick(...kindNames), name: dice.pick(...childNames) };
   const target = (): Target =>
-    dice.chance(0.6) ? usual : { kind: dice.pick(...kindNames), name: dice.pick(...names) };
+    dice.chance(0.6) ? usual : { kind: dice.pick(...kindNames), name: dice.pick(...childNames) };
   const value = (): string => `v${dice.below(3)}`;
   const apply = (): Call => ({
     member: 'apply',
@@ -94,9 +106,36 @@ export function generateHistory(seed: number): History {
   const round = (): Round => ({
     strangers: dice.chance(0.3) ? [{ ...target(), hasOwner: dice.chance(0.4) }] : [],
     restarts: dice.chance(0.2),
+    lags: false,
     calls: [call(), ...several(7, call), ...prunes()],
   });
-  return { seed, ownsKinds, reconciles: [round(), round(), round(), round()] };
+  return { seed, ownsKinds, reconciles: withRawWrites([round(), round(), round(), round()], usual, seed) };
+}
+
+/** It has its own dice, so that the other calls of a seed do not depend on it. */
+function withRawWrites(rounds: readonly Round[], usual: Target, seed: number): readonly Round[] {
+  const dice = new Dice(seed + 1_000_003);
+  const raw = { kind: dice.pick(...kindNames), name: dice.pick(...rawNames) };
+  const creation = (): Call => ({ member: 'client', verb: dice.pick('apply', 'apply', 'create'), ...raw });
+  const change = (): Call => ({
+    member: 'client',
+    verb: dice.pick('mergePatch', 'jsonPatch', 'delete'),
+    ...dice.pick(raw, usual),
+  });
+  const remove = (): Call => ({
+    member: 'delete',
+    ...raw,
+    byUid: dice.chance(0.2),
+    ...dice.pick({}, { owned: true }, { owned: false }, { owned: false }),
+  });
+  return rounds.map((round) => {
+    const calls = [...round.calls];
+    for (let left = dice.pick(0, 2, 5); left > 0; left--) {
+      const beforePrunes = calls.filter(({ member }) => member !== 'prune').length;
+      calls.splice(dice.below(beforePrunes + 1), 0, dice.pick(creation, creation, change, remove, remove)());
+    }
+    return { ...round, lags: dice.chance(0.6), calls };
+  });
 }
 
 /** Histories with one reconcile, one call or one stranger less. */

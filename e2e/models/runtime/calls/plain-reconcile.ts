@@ -5,7 +5,8 @@
 import { type HttpKubeClient, isStatusError, type UntypedObject } from '@k8sop/runtime';
 import { kinds } from '../programs/kinds.ts';
 import { childKinds, manifestFor, statusFor } from './contents.ts';
-import { type Apply, type Call, type KindName, names, type SetStatus, type Target } from './history.ts';
+import { type Apply, type Call, childNames, type KindName, type SetStatus, type Target } from './history.ts';
+import { referenceTo, sendRaw } from './raw-write.ts';
 
 /** The rows of "Calls that `ctx` rejects" that these handlers can meet, and how the error of each is recognized. */
 export const rejections = {
@@ -41,6 +42,8 @@ export class PlainReconcile {
     switch (call.member) {
       case 'apply':
         return this.#apply(call);
+      case 'client':
+        return sendRaw(this.#client, call, this.#team).then(() => ['done']);
       case 'delete':
         return this.#delete(call, call.owned);
       case 'prune':
@@ -55,9 +58,7 @@ export class PlainReconcile {
     const rejected = this.#rejectionsOf(call, await this.#get(call));
     if (rejected.length > 0) return call.isInvalid ? [...rejected, 'invalid'] : rejected;
     const manifest = manifestFor(call);
-    const { apiVersion, kind, metadata: owner } = this.#team;
-    const ownerReferences = [{ apiVersion, kind, name: owner.name ?? '', uid: owner.uid ?? '', controller: true }];
-    const metadata = { ...manifest.metadata, ...this.#keyOf(call), ownerReferences };
+    const metadata = { ...manifest.metadata, ...this.#keyOf(call), ownerReferences: [referenceTo(this.#team)] };
     try {
       await this.#client.apply(childKinds[call.kind], { ...manifest, metadata }, request);
     } catch (error) {
@@ -70,12 +71,13 @@ export class PlainReconcile {
   }
 
   #rejectionsOf({ kind, name, keys }: Apply, live: UntypedObject | undefined): readonly Outcome[] {
+    // Only `ctx.delete` ends this rule; a delete of `ctx.client` does not.
+    if (kind === 'Secret' && this.#secretKeys.get(name)?.some((key) => !keys.includes(key)))
+      return ['`apply` of a Secret without a key that this reconcile has applied'];
     if (live === undefined) return [];
     if (live.metadata.ownerReferences === undefined) return ['`apply` of an object that exists without an owner'];
     if (!this.#isChild(live)) return ["`apply` of another owner's child"];
     if (kind !== 'Secret') return [];
-    if (this.#secretKeys.get(name)?.some((key) => !keys.includes(key)))
-      return ['`apply` of a Secret without a key that this reconcile has applied'];
     return keys.length === 0 && live['data'] !== undefined ? ['`apply` of a Secret without `data`'] : [];
   }
 
@@ -86,18 +88,20 @@ export class PlainReconcile {
     await this.#client.mergePatch(childKinds.NetworkPolicy, this.#keyOf(target), patch, options);
   }
 
-  /** A difference: an object that is not a child stays. */
-  async #delete(target: Target, owned: true | undefined): Promise<readonly Outcome[]> {
+  /** A difference: an object that is not a child stays, unless `owned` is false. */
+  async #delete(target: Target, owned: boolean | undefined): Promise<readonly Outcome[]> {
     const live = await this.#get(target);
-    if (live === undefined) return ['done'];
-    if (!this.#isChild(live)) return [owned ? 'done' : '`delete` of an object that is not a child'];
+    if (live !== undefined && owned !== false && !this.#isChild(live))
+      return [owned ? 'done' : '`delete` of an object that is not a child'];
     await this.#client.delete(childKinds[target.kind], this.#keyOf(target), { signal: request.signal });
     if (target.kind === 'Secret') this.#secretKeys.delete(target.name);
     return ['done'];
   }
 
+  /** A difference: the children of `ctx.client` stay. */
   async #prune(kind: KindName): Promise<readonly Outcome[]> {
-    for (const name of names) if (!this.#attempted.has(idOf({ kind, name }))) await this.#delete({ kind, name }, true);
+    for (const name of childNames)
+      if (!this.#attempted.has(idOf({ kind, name }))) await this.#delete({ kind, name }, true);
     return ['done'];
   }
 

@@ -24,6 +24,7 @@ import { RestartingOperator } from '../restarting-operator.ts';
 import { childKinds, manifestFor, statusFor } from './contents.ts';
 import { type Apply, type Call, type History, kindNames, names, type Round, type Stranger } from './history.ts';
 import { PlainReconcile, rejections } from './plain-reconcile.ts';
+import { referenceTo, sendRaw } from './raw-write.ts';
 
 const person = { fieldManager: 'a-person', signal: new AbortController().signal };
 
@@ -76,7 +77,10 @@ class Run {
       for (const stranger of round.strangers)
         for (const namespace of [this.#namespace, this.#plainNamespace]) await this.#create(stranger, namespace);
       await settle();
+      if (round.lags) for (const kind of kindNames) operator.lag(kind);
       await this.#applyTeam(this.#namespace, 'shop', index);
+      await settle();
+      operator.catchUp();
       await settle();
       const violation =
         this.#missingEffect ?? (await this.#compareOutcomes(round, index)) ?? (await this.#compareStates(index));
@@ -129,6 +133,8 @@ class Run {
         const given = Object.entries(statusFor(call, (resource as UntypedObject)['status'] ?? {}));
         return given.every(([name, value]) => isDeepStrictEqual(stored[name], value));
       }
+      case 'client':
+        return true; // its request is always sent
       case 'prune':
         return true; // it is the last call of its kind, so the comparison of the states covers it
     }
@@ -170,8 +176,7 @@ class Run {
   }
 
   async #create({ kind, name, hasOwner }: Stranger, namespace: string): Promise<void> {
-    const { apiVersion, metadata: owner } = await this.#applyTeam(namespace, 'other', 0);
-    const ownerReferences = [{ apiVersion, kind: 'Team', name: 'other', uid: owner.uid ?? '', controller: true }];
+    const ownerReferences = [referenceTo(await this.#applyTeam(namespace, 'other', 0))];
     const manifest = manifestFor({ kind, name, keys: ['x'], value: 'theirs', isInvalid: false });
     const metadata = { ...manifest.metadata, namespace, ...(hasOwner && { ownerReferences }) };
     try {
@@ -192,13 +197,18 @@ async function make(ctx: HandlerContext, call: Call): Promise<unknown> {
   switch (call.member) {
     case 'apply':
       return ctx.apply(givenFor(call));
+    case 'client':
+      return sendRaw(ctx.client, call, ctx.resource as UntypedObject);
     case 'setStatus':
       return ctx.setStatus(statusFor(call, (ctx.resource as UntypedObject)['status'] ?? {}) as never);
     case 'prune':
       return ctx.prune(childKinds[call.kind]);
     case 'delete': {
       const uid = call.byUid ? (await ctx.get(childKinds[call.kind], call.name))?.metadata.uid : undefined;
-      return ctx.delete(childKinds[call.kind], call.name, { ...(uid && { uid }), ...(call.owned && { owned: true }) });
+      return ctx.delete(childKinds[call.kind], call.name, {
+        ...(uid && { uid }),
+        ...('owned' in call && { owned: call.owned }),
+      });
     }
   }
 }

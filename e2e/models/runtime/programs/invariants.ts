@@ -47,11 +47,11 @@ export class Invariants {
     if (!holds) this.violations.push({ invariant, detail });
   }
 
-  /** Receives the response to each write of the operator. */
-  responded(request: string, object: KubeObject | undefined, isUnwatched: boolean): void {
+  /** Receives the response to each write of the operator. `isAlwaysSent`: the manual allows it at rest. */
+  responded(request: string, object: KubeObject | undefined, isAlwaysSent: boolean): void {
     const stamp = object && foreignStamp(object);
     this.expect(stamp === undefined, 'successor', `${request} wrote ${stamp} into the object ${object?.metadata.uid}`);
-    this.expect(!this.isAuditing || isUnwatched, 'quiet-at-rest', `at rest it sends ${request}`);
+    this.expect(!this.isAuditing || isAlwaysSent, 'quiet-at-rest', `at rest it sends ${request}`);
   }
 
   async wrote(target: Target, wanted: object | undefined, returned?: KubeObject): Promise<void> {

@@ -79,5 +79,5 @@ it('finds a child of ctx.client.apply before the watch shows it', () =>
   inReconcile(async (ctx, t) => {
     await freezeWatch(t, resource);
     await ctx.client.apply(ConfigMap, childOf(ctx), { fieldManager: 'own', signal: ctx.signal });
-    expect(await listed(ctx, t)).toEqual({ pages: ['a'], listsAll: true });
+    expect(await listed(ctx, t)).toEqual({ pages: ['a'], listsAll: false });
   }));

@@ -1,5 +1,14 @@
 // Invariant `resolved-effect`.
-import { ConfigMap, Namespace, PersistentVolumeClaim, RoleBinding, Secret } from '@k8sop/builders';
+import {
+  ConfigMap,
+  Container,
+  Deployment,
+  Namespace,
+  PersistentVolumeClaim,
+  RoleBinding,
+  Secret,
+  ServiceAccount,
+} from '@k8sop/builders';
 import {
   Action,
   type AnyKind,
@@ -179,6 +188,123 @@ describe('ctx.delete of an object that is not a child', () => {
     await t.delete(Site, 'shop');
     expect([await ended.promise, await exists(t, PersistentVolumeClaim, 'data')]).toEqual([outcome, stays]);
   });
+});
+
+describe('behind a watch that lags', () => {
+  type Ctx = HandlerContext<typeof Site>;
+  const resource = 'serviceaccounts';
+  const key = { namespace: 'default', name: 'scratch' };
+  const optionsOf = ({ signal }: Ctx) => ({ fieldManager: 'plain', signal });
+  const childOf = (ctx: Ctx) => ({
+    apiVersion: 'v1',
+    kind: 'ServiceAccount',
+    metadata: { ...key, ownerReferences: [ctx.ownerReference()] },
+  });
+  const labelled = { metadata: { labels: { by: 'client' } } };
+
+  /** Runs `steps` as the first reconcile. */
+  async function inReconcile(steps: (ctx: Ctx, t: OperatorTest) => Promise<void>): Promise<void> {
+    const ended = Promise.withResolvers<void>();
+    let first: Promise<void> | undefined;
+    const operator = Operator.for(Site)
+      .owns({ kind: ServiceAccount, deletable: true })
+      .reconcile((ctx) => (first ??= steps(ctx, t).then(ended.resolve, ended.reject)));
+    await using t: OperatorTest = await testOperator(operator);
+    await t.idle();
+    await freezeWatch(t, resource);
+    await t.apply(site());
+    await ended.promise;
+  }
+
+  it.each([{}, { owned: true }, { owned: false }])(
+    'ctx.delete with %j deletes a child of ctx.client.apply',
+    (options) =>
+      inReconcile(async (ctx, t) => {
+        await ctx.delete(ServiceAccount, 'scratch', options);
+        await ctx.client.apply(ServiceAccount, childOf(ctx), optionsOf(ctx));
+        await ctx.delete(ServiceAccount, 'scratch', options);
+        expect(await exists(t, ServiceAccount, 'scratch')).toBe(false);
+      }),
+  );
+
+  it('ctx.delete deletes a child whose creation has lost its response', () =>
+    inReconcile(async (ctx, t) => {
+      t.api.inject({ verb: 'create', resource }, { drop: 'after', times: 1 });
+      const creation = ctx.client.create(ServiceAccount, childOf(ctx), optionsOf(ctx));
+      await expect(creation).rejects.toMatchObject({ code: 'WRITE_OUTCOME_UNKNOWN' });
+      await ctx.delete(ServiceAccount, 'scratch');
+      expect(await exists(t, ServiceAccount, 'scratch')).toBe(false);
+    }));
+
+  it('ctx.delete with { owned: false } deletes what another client has created since the previous call', () =>
+    inReconcile(async (ctx, t) => {
+      await ctx.delete(ServiceAccount, 'scratch', { owned: false });
+      await t.apply(new ServiceAccount('scratch'));
+      await ctx.delete(ServiceAccount, 'scratch', { owned: false });
+      expect(await exists(t, ServiceAccount, 'scratch')).toBe(false);
+    }));
+
+  const addLabels = [{ op: 'add', path: '/metadata/labels', value: labelled.metadata.labels }] as const;
+  const updates = {
+    apply: (ctx: Ctx, more: object) =>
+      ctx.client.apply(
+        ServiceAccount,
+        { ...childOf(ctx), metadata: { ...key, ...labelled.metadata } },
+        { ...optionsOf(ctx), ...more },
+      ),
+    mergePatch: (ctx: Ctx, more: object) =>
+      ctx.client.mergePatch(ServiceAccount, key, labelled, { ...optionsOf(ctx), ...more }),
+    jsonPatch: (ctx: Ctx, more: object) =>
+      ctx.client.jsonPatch(ServiceAccount, key, addLabels, { ...optionsOf(ctx), ...more }),
+  };
+
+  it.each(Object.entries(updates))(
+    'a cached read includes ctx.client.%s, but no dry run and no edit of its result',
+    (_, update) =>
+      inReconcile(async (ctx) => {
+        const cachedLabel = async () =>
+          (await ctx.get(ServiceAccount, 'scratch', { from: 'cache' }))?.metadata.labels?.['by'];
+        await ctx.apply(new ServiceAccount('scratch'));
+        await update(ctx, { dryRun: true });
+        expect(await cachedLabel()).toBeUndefined();
+        Object.assign(Object((await update(ctx, {})).object.metadata.labels), { by: 'handler' });
+        expect(await cachedLabel()).toBe('client');
+      }),
+  );
+});
+
+it('a write of ctx.client triggers a reconcile, and its scale stays out of the cache', async () => {
+  const steps: unknown[] = [];
+  const operator = Operator.for(Site)
+    .owns(Deployment)
+    .reconcile(async (ctx) => {
+      const {
+        client: { mergePatch },
+        namespace,
+        signal,
+      } = ctx;
+      await ctx.apply(new Deployment('web').container(new Container('web', 'web:1')));
+      await mergePatch(
+        Deployment,
+        { namespace, name: 'web' },
+        { spec: { replicas: 2 } },
+        { subresource: 'scale', signal },
+      );
+      expect((await ctx.get(Deployment, 'web'))?.spec?.template).toBeDefined();
+      const { spec } = (
+        await mergePatch(
+          Deployment,
+          { namespace, name: 'web' },
+          { spec: { minReadySeconds: Math.min(steps.length, 3) } },
+          { signal },
+        )
+      ).object;
+      steps.push(spec?.minReadySeconds);
+    });
+  await using t = await testOperator(operator);
+  await t.apply(site());
+  await t.idle();
+  expect(steps.at(-1)).toBe(3);
 });
 
 describe('a prune of kindsIn', () => {

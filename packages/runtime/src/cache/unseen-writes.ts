@@ -1,4 +1,4 @@
-/** The kinds with a recent write whose result has not entered the caches. Only the watch can show it, and nobody knows when. */
+/** The kinds with a recent write that has failed and may still be stored. Only the watch can show it, and nobody knows when. */
 import type { Clock } from '../clock.ts';
 import { isDenied, isStatusError } from '../client/status-error.ts';
 import { kindId, type ResourceKind } from '../object/resource-kind.ts';
@@ -15,14 +15,10 @@ export class UnseenWrites {
     this.#clock = clock;
   }
 
-  note(kind: ResourceKind): void {
-    this.#lastMs.set(kindId(kind), this.#clock.nowMs());
-  }
-
   /** Only a denial or a response below 500 proves that nothing was stored. */
   noteFailure(kind: ResourceKind, error: unknown): void {
     const isRejected = isDenied(error) || (isStatusError(error) && error.code < 500);
-    if (!isRejected) this.note(kind);
+    if (!isRejected) this.#lastMs.set(kindId(kind), this.#clock.nowMs());
   }
 
   has(kind: ResourceKind): boolean {

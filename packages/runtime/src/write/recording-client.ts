@@ -147,8 +147,7 @@ export class RecordingClient implements KubeClient {
       const record = { kind, key, options, cached, seen, outcome };
       let proof: WriteProof = { own: false };
       try {
-        if (isOfObject && isUpdate && this.#writer === undefined) caches.noteUnseen(kind);
-        else if (isOfObject) caches.update(record, { isExposed: this.#writer === undefined });
+        if (isOfObject) caches.update(record, { isExposed: this.#writer === undefined });
         report?.add(record);
         if (ownWrite !== undefined) proof = proofOf(record);
       } finally {
