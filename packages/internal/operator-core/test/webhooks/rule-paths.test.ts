@@ -1,6 +1,7 @@
 /** The paths of rules across releases. The model of admission draws whole rollouts. */
-import { ConfigMap, Pod } from '@k8sop/builders/kinds';
+import { ConfigMap, Namespace, Pod } from '@k8sop/builders/kinds';
 import { Operator } from '@k8sop/operator-core';
+import type { KubeObject } from '@k8sop/runtime';
 import { noMetrics, PrometheusMetrics, silentLogger } from '@k8sop/runtime/internal';
 import type { WebhookOptions } from '@k8sop/webhooks';
 import { reviewHandler, type ReviewPorts } from '@k8sop/webhooks/server';
@@ -116,6 +117,30 @@ describe('a pod under the configuration of another release', () => {
     const verdicts = await Promise.all(['shop', 'ops', 'kube-system'].map((namespace) => ask(numbered(1), namespace)));
     expect(verdicts).toEqual(['all', undefined, undefined]);
   });
+});
+
+const deniesBad = ({ object }: { readonly object: KubeObject }) => [
+  object.metadata.name === 'bad' && { message: 'bad' },
+];
+
+it('gives a Namespace the same verdict on the path that k8sop 0.18.0 has installed', async () => {
+  const operator = Operator.for(Pod).validate(Namespace, dev, deniesBad);
+  const specs = partsOf(operator).controllers.map(({ spec }) => spec);
+  const ports = { logger: silentLogger, metrics: noMetrics, operator: new Promise<never>(() => {}), namespace: 'ops' };
+  const handle = reviewHandler(specs, ports);
+  const isAllowed = async (path: string, name: string, tier: string): Promise<boolean> => {
+    const object = Namespace.manifest(name, { metadata: { labels: { tier } } });
+    const { body } = await handle(path, JSON.stringify({ request: { uid: '1', operation: 'CREATE', object } }));
+    return (JSON.parse(body) as { response: { allowed: boolean } }).response.allowed;
+  };
+  const installed = '/rule/validate.namespaces.pods/c2d395d59125/fail-10s/1-of-1';
+  expect(specs.flatMap(ruleWebhooks).map(({ path }) => path)).not.toContain(installed);
+  const verdicts = [
+    isAllowed(installed, 'good', 'dev'),
+    isAllowed(installed, 'bad', 'dev'),
+    isAllowed(installed, 'bad', 'prod'),
+  ];
+  expect(await Promise.all(verdicts)).toEqual([true, false, true]);
 });
 
 it('keeps a validator enforced while a release changes its labels', async () => {

@@ -30,7 +30,7 @@ export interface WebhookOptions<On extends Operation = Operation> {
   readonly labels?: string;
   /**
    * Only objects in these namespaces. This is the only way to include `kube-system`, `kube-node-lease`, the operator's own namespace,
-   * or a namespace with the label `kubernetes.azure.com/managedby=aks`.
+   * or the objects in a namespace with the label `kubernetes.azure.com/managedby=aks`.
    * @default those of `.namespaces()` or `.namespaceSelector()`, otherwise all except the namespaces just named
    */
   readonly namespaces?: readonly string[];

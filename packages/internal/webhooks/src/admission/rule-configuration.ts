@@ -86,9 +86,10 @@ export function matchOf(rule: AdmissionRule, own: Installation): Match {
     failurePolicy,
     timeoutSeconds,
   } = rule;
+  const exempt = kind.namespaced ? [notOfAks] : []; // a request for a Namespace can bring the label itself
   const within =
     namespaces === undefined
-      ? [{ key: nameLabel, operator: 'NotIn', values: excludedNamespaces(own.namespace) }, notOfAks]
+      ? [{ key: nameLabel, operator: 'NotIn', values: excludedNamespaces(own.namespace) }, ...exempt]
       : [{ key: nameLabel, operator: 'In', values: namespaces }];
   const expression = namespaces === undefined ? undefined : notOwn(kind, own);
   const matchConditions = [
