@@ -228,7 +228,7 @@ it('a child in another namespace needs the delete permission, and a missing one 
 }, 60_000);
 
 describe('a reconcile that writes', () => {
-  it('its own object, or the owner of that, does not become their owner', async () => {
+  it('its own object, or with { owned: false } the owner of that, does not become their owner', async () => {
     const parent = await cluster.create(paths.configmaps, {
       apiVersion: 'v1',
       kind: 'ConfigMap',
@@ -240,7 +240,7 @@ describe('a reconcile that writes', () => {
     const operator = webApps(async (ctx) => {
       const self = { apiVersion: 'example.com/v1', kind: 'WebApp', metadata: { name: ctx.name, annotations } };
       await ctx.apply(self);
-      await ctx.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'up', annotations } });
+      await ctx.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'up', annotations } }, { owned: false });
       return Action.awaitChange();
     }).uses(ConfigMap, ['get', 'create', 'patch']);
     await using _running = await RunningOperator.start(cluster, operator);

@@ -19,7 +19,7 @@ import { RuntimeError } from '../../errors.ts';
 import { assertFieldsAwaited } from '../../object/assert-awaited.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../../object/object-key.ts';
-import { keepAnnotation, refersToKind } from '../../object/owner-ref.ts';
+import { isKept, keepAnnotation, refersToKind } from '../../object/owner-ref.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { ConsistentWriter } from '../../write/consistent-writer.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
@@ -27,12 +27,11 @@ import {
   type ControllerSpec,
   declaresGroups,
   declaresWrites,
-  mayApplyInGroups,
   mayApplyUndeclared,
 } from '../contract/controller-spec.ts';
 import { includesKind, isKindsIn, type KindsIn } from '../contract/kinds-in.ts';
 import type { Advice } from '../diagnostics/advice.ts';
-import { canReference } from '../ownership/child-ownership.ts';
+import { mayManifestKeep } from '../ownership/keep-rules.ts';
 import { cronJobNameProblem } from './cron-job-name.ts';
 import { enforceEgress } from './enforce-egress.ts';
 import { withGrantLists, withoutAggregatedRules } from './grant-lists.ts';
@@ -58,8 +57,8 @@ export interface RuleScope {
 export interface PlacedManifest {
   readonly kind: ResourceKind;
   readonly desired: KubeObject;
-  /** `related`: the reconciled object, or one of its owners, which cannot be its child. `unowned`: the call has `{ owned: false }`. */
-  readonly role: 'child' | 'related' | 'unowned';
+  /** `self`: the reconciled object. `unowned`: the call has `{ owned: false }`. */
+  readonly role: 'child' | 'self' | 'unowned';
 }
 
 type GivenCheck = (manifest: KubeObject, given: { readonly spec: ControllerSpec; readonly isBuilt: boolean }) => void;
@@ -94,10 +93,10 @@ export const checksBeforeSend: readonly Check[] = [
   assertDeclared,
   // Code: the prune would delete the child in each reconcile.
   assertNotPruned,
-  // Harm: it would take someone else's object.
-  assertNoOwnerInKindsIn,
   // Harm: the child that the author wants to keep would be deleted.
   assertKeepValue,
+  // Harm: an annotation that is copied from a user's object would make a grant outlive its prune.
+  assertKeepsNoGrant,
   // Harm: a Service would send its traffic to the pods of another workload, whose selector is immutable.
   assertNoSharedName,
   // Harm: Kubernetes would delete finished Jobs, which then run again.
@@ -139,23 +138,17 @@ function assertNotPruned({ desired, role }: PlacedManifest, { pruned }: RuleScop
   reject(`${problem}; call ctx.prune after the last apply`);
 }
 
-/**
- * An owner of the reconciled object is applied without the checks for children. With `kindsIn`, a user writes both the manifest and the
- * `ownerReferences` of the custom resource, and could name any object as an owner to skip those checks.
- */
-function assertNoOwnerInKindsIn({ desired, role }: PlacedManifest, { spec, owner }: RuleScope): void {
-  if (role !== 'related' || refersToKind(desired, owner)) return;
-  const isInOwnerScope = canReference(owner, desired.metadata.namespace);
-  if (!(isInOwnerScope ? includesKind(spec.ownedGroups, desired) : mayApplyInGroups(spec, desired))) return;
-  const problem = `${desired.kind} ${keyTextOf(desired)} owns this ${owner.kind}, so it cannot also be its child`;
-  reject(`${problem}; omit it, or apply it with { owned: false }`);
-}
-
 function assertKeepValue({ desired, role }: PlacedManifest): void {
   const value = desired.metadata.annotations?.[keepAnnotation];
   if (role !== 'child' || value === undefined || value === 'true') return;
   const problem = `the annotation ${keepAnnotation} of ${desired.kind} ${keyTextOf(desired)} is ${JSON.stringify(value)}`;
   reject(`${problem}; write the string "true" or "false"`);
+}
+
+function assertKeepsNoGrant({ desired, role }: PlacedManifest, { spec }: RuleScope): void {
+  if (role !== 'child' || !isKept(desired) || mayManifestKeep(desired, spec)) return;
+  const problem = `${desired.kind} ${keyTextOf(desired)} has the annotation ${keepAnnotation}: "true", so its access would outlast a prune and its owner`;
+  reject(`${problem}; omit the annotation, or apply it with { owned: false }`);
 }
 
 function assertNoSharedName(manifest: PlacedManifest, scope: RuleScope): void {

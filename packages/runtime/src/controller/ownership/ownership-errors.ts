@@ -7,7 +7,9 @@ import { keyTextOf } from '../../object/object-key.ts';
 import { controllerRef, isKept, keepAnnotation, ownerUidLabel } from '../../object/owner-ref.ts';
 import { type ResourceKind, resourceName } from '../../object/resource-kind.ts';
 import { derivedManager } from '../../write/field-set.ts';
-import { canReference, type Holder } from './child-ownership.ts';
+import type { ControllerSpec } from '../contract/controller-spec.ts';
+import { canReference, type Holder, isOwnerOf } from './child-ownership.ts';
+import { mayManifestKeep } from './keep-rules.ts';
 import { isReleased } from './object-access.ts';
 
 /** An existing object, and the owner that applies it. */
@@ -18,25 +20,35 @@ interface Adoption {
   readonly fieldManager: string;
 }
 
-export function ownerTaken(present: KubeObject, holder: Holder, mayWrite: boolean): RuntimeError {
+type Declarations = Pick<ControllerSpec, 'ownedGroups'>;
+
+export function ownerTaken(present: KubeObject, holder: Holder, mayWrite: boolean, spec: Declarations): RuntimeError {
   const shared = mayWrite ? 'apply it with { owned: false }' : 'let every owner apply it with { owned: false }';
   return new RuntimeError(
     'OWNER_TAKEN',
-    `${present.kind} ${keyTextOf(present)} belongs to ${holder.name}; give each owner a child of its own, or ${shared}. ${moveHint(present, holder)}`,
+    `${present.kind} ${keyTextOf(present)} belongs to ${holder.name}; give each owner a child of its own, or ${shared}. ${moveHint(present, holder, spec)}`,
   );
 }
 
-function moveHint(present: KubeObject, { name }: Holder): string {
+function moveHint(present: KubeObject, { name }: Holder, spec: Declarations): string {
+  if (!mayManifestKeep(present, spec))
+    return `To move the object, stop applying it for ${name}, and delete it; this owner then creates it again`;
   const annotation = `the annotation ${keepAnnotation}: "true"`;
   if (!isKept(present))
     return `To move the object, set ${annotation} in the manifests of both owners, wait until the object has that annotation, and then stop applying the object for ${name}`;
   return `To move the object, set ${annotation} in this manifest, and stop applying the object for ${name}; if that owner no longer applies it, remove the object's label ${ownerUidLabel}`;
 }
 
-export function adoptionRejected(adoption: Adoption): RuntimeError {
+export function adoptionRejected(adoption: Adoption, spec: Declarations): RuntimeError {
   const { present, owner } = adoption;
+  if (isOwnerOf(present, owner)) {
+    const problem = `${present.kind} ${keyTextOf(present)} is in the ownerReferences of ${owner.kind} ${keyTextOf(owner)}, so it cannot also be its child`;
+    return new RuntimeError('ADOPTION_REJECTED', `${problem}; omit it, or apply it with { owned: false }`);
+  }
   if (isReleased(present)) {
-    const fix = `to take it over, set the annotation ${keepAnnotation}: "true" in its manifest`;
+    const fix = mayManifestKeep(present, spec)
+      ? `to take it over, set the annotation ${keepAnnotation}: "true" in its manifest`
+      : 'delete it, or take it over with { adoptExisting: true }';
     const problem = `${present.kind} ${keyTextOf(present)} was a kept child of another owner, and adoption is off`;
     return new RuntimeError('ADOPTION_REJECTED', `${problem}; ${fix}`);
   }
