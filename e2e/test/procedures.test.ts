@@ -139,7 +139,7 @@ describe.concurrent('the commands of the manual', () => {
     await t.paste('kubectl scale deployment shop --namespace shop --replicas 0');
     await t.paste('kubectl rollout status deployment shop --namespace shop');
     const failing = shopOperator({ FAILS: 'true' }) as Parameters<typeof RunningOperator.launch>[1];
-    await using _running = RunningOperator.launch(t.kubeconfig, failing.probes(false));
+    await using _running = RunningOperator.launch(t.kubeconfig, failing.pausable().probes(false));
     const events = procedure('how-to/alerts.md', 'kubectl get events');
     const shows = (command: string, text: string) =>
       vi.waitFor(async () => expect(await t.paste(command)).toContain(text), 60_000);

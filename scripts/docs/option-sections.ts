@@ -21,7 +21,7 @@ const operatorGroups: readonly OptionGroup[] = [
   {
     title: 'Reconcile and clean up',
     text: 'The handlers get a [`ctx`](context.md). The guide covers [deletion](../guide/deletion.md).',
-    methods: ['reconcile', 'onDelete', 'withFinalizer', 'degradedCondition'],
+    methods: ['reconcile', 'onDelete', 'withFinalizer', 'degradedCondition', 'pausable'],
   },
   {
     title: 'Own, watch and read other objects',

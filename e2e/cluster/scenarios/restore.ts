@@ -58,6 +58,7 @@ export const scenarios: readonly Scenario[] = [
     name: 'raft-restore-volumes',
     needsOwnVolumes: true,
     async run(install) {
+      install.env['PAUSABLE'] = 'true';
       await prepareDatabase(install, 'raft');
       await deployRaft(install);
       const before = await votersRecorded(install, 3);

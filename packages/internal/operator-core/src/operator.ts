@@ -417,6 +417,24 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
+   * Lets the annotation `k8sop.dev/paused` stop the reconciles of an object, so that people can repair its children by hand. Without this
+   * call, the object is reconciled, and gets the Warning event `PauseIgnored`.
+   *
+   * Whoever may edit an object can then also stop an expiry or a revocation.
+   * @default off
+   *
+   * @example
+   * const operator = Operator.for(WebApp).reconcile(reconcile).pausable();
+   *
+   * @remarks
+   * Without this call, a pause that the object's condition `Paused` already shows lasts until the annotation is removed. `false` ends such
+   * a pause too.
+   */
+  pausable(enabled = true): this {
+    return this.#with({ pausable: enabled });
+  }
+
+  /**
    * Declares the kinds of the children that this controller applies. k8sop watches and caches them, and grants the RBAC permissions to read
    * and write them. A change of a child reconciles its owner, which repairs drift. If a controller declares any write, an apply of an
    * undeclared kind throws.

@@ -13,7 +13,7 @@ const [settings, token] = [manifestOf(ConfigMap, 'settings'), manifestOf(Secret,
 const inventoryOf = ({ metadata }: KubeObject) => metadata.annotations?.[inventoryName];
 
 async function start(): Promise<OperatorTest> {
-  const t = await testOperator(bundleOperator(kindsIn('')), options);
+  const t = await testOperator(bundleOperator(kindsIn('')).pausable(), options);
   await t.apply(bundle('team', [settings, token]));
   await t.until(Secret, 'token');
   await t.idle();

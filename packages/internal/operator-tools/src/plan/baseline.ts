@@ -7,7 +7,8 @@ const generated = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT\
 
 /**
  * `plan` without the findings that `baseline` has too, with the same fields and values. Both must come from one snapshot and one
- * `startMs`. An `unknown` finding stays unless it is about a predicted write: two releases can differ where the plan sees neither.
+ * `startMs`. An `unknown` finding stays unless it is about a predicted write: two releases can differ where the plan sees neither. A
+ * `resumes` stays too, because the baseline runs on this version of k8sop, and the installed one may obey every pause.
  */
 export function withoutBaseline(plan: Plan, baseline: Plan): Plan {
   const { findings, ...facts } = plan;
@@ -18,7 +19,7 @@ export function withoutBaseline(plan: Plan, baseline: Plan): Plan {
   }
   const isAboutWrite = ({ action, object, summary }: Finding): boolean =>
     action !== 'unknown' || object !== undefined || gateSummary.test(summary);
-  const routine = new Set(baseline.findings.filter(isAboutWrite).map(keyOf));
+  const routine = new Set(baseline.findings.filter((one) => isAboutWrite(one) && one.action !== 'resumes').map(keyOf));
   const rest = findings.filter((finding) => !routine.has(keyOf(finding)));
   return { ...planOf(facts, rest), inBaseline: findings.length - rest.length };
 }

@@ -21,6 +21,8 @@ export type PlanAction =
   | 'fails'
   /** The object's reconciles write again and again without time passing, or keep changing a child that triggers them. */
   | 'loops'
+  /** The object has the annotation `k8sop.dev/paused`, and is reconciled all the same. */
+  | 'resumes'
   | 'creates'
   | 'changes'
   /** Only the status changes. */
@@ -82,6 +84,7 @@ export const disruptiveActions: readonly PlanAction[] = [
   'drops',
   'fails',
   'loops',
+  'resumes',
 ];
 const order: readonly PlanAction[] = [...disruptiveActions, 'creates', 'changes', 'status', 'unknown'];
 

@@ -34,6 +34,24 @@ async function planOf(installed: Operator<AnyKind, never>, next: Operator<AnyKin
   return lines(await planUpdate(next, { from: [...manifests, ...objects], for: '1s' }));
 }
 
+describe('an object with the annotation k8sop.dev/paused', () => {
+  const paused = site({ annotations: { 'k8sop.dev/paused': 'restoring' } });
+  const condition = { type: 'Paused', status: 'True', reason: 'PausedByAnnotation', message: '' };
+  const shown = { ...paused, status: { conditions: [{ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }] } };
+
+  it.each([
+    { release: 'without .pausable()', next: idle(), object: paused, resumes: true },
+    { release: 'with .pausable()', next: idle().pausable(), object: paused, resumes: false },
+    { release: 'without .pausable(), if its status shows the pause', next: idle(), object: shown, resumes: false },
+    { release: 'with .pausable(false)', next: idle().pausable(false), object: shown, resumes: true },
+  ])('resumes in a release $release: $resumes, also beside a baseline', async ({ next, object, resumes }) => {
+    const manifests = (await next.manifests()).objects.map((one) => stored(one));
+    const plan = await planUpdate(next, { from: [...manifests, object], baseline: next, for: '1s' });
+    const isReported = lines(plan).some((line) => /^resumes Site shop: .*call \.pausable\(\)/.test(line));
+    expect([isReported, plan.disruptive]).toEqual([resumes, resumes]);
+  });
+});
+
 describe("the operator's own manifests", () => {
   const lease = (name: string): Operator<AnyKind, never> =>
     idle().deployAs('site-operator').withLeaderElection(new LeaseElection(name));

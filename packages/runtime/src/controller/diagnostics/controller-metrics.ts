@@ -58,7 +58,7 @@ export function controllerMetrics(
   });
   const paused = metrics.gauge({
     name: 'k8sop_paused_objects',
-    help: 'Objects with the annotation k8sop.dev/paused.',
+    help: 'Objects that the annotation k8sop.dev/paused has paused.',
     labels: ['controller'],
   });
   const liveReads = counter('k8sop_live_reads_total', 'Reads that no cache could serve.', ['controller', 'kind']);

@@ -1,5 +1,5 @@
-/** Findings about reconciles rather than objects: failures, loops, and the reasons why a reconcile cannot be predicted. */
-import { type ControllerSpec, describeLoop, redactedMessageOf } from '@k8sop/runtime/internal';
+/** Findings about reconciles rather than objects: failures, loops, ended pauses, and the reasons why a reconcile cannot be predicted. */
+import { type ControllerSpec, describeLoop, pausedAnnotation, redactedMessageOf } from '@k8sop/runtime/internal';
 import { type KubeObject, RequeueError } from '@k8sop/runtime';
 import { groupKind } from '../identity.ts';
 import { type Finding, note, type PlanSubject, pluralOf } from '../plan.ts';
@@ -18,6 +18,7 @@ export interface Reconciles {
 
 /** The embedded server has its own address families and ranges, which the real cluster may not share. */
 const ofNetwork = /not configured (on this cluster|for dual-stack)|is not in the valid range/;
+const ignoredPause = `the annotation ${pausedAnnotation} is ignored; call .pausable(), or remove the annotation`;
 
 export function reconcileFindings({ specs, objects, records, unknowns }: Reconciles): readonly DraftFinding[] {
   const subjectOf = (id: string): PlanSubject | undefined => {
@@ -31,7 +32,8 @@ export function reconcileFindings({ specs, objects, records, unknowns }: Reconci
   const findings: DraftFinding[] = [...unknowns.entries()].flatMap(([id, reasons]) =>
     [...reasons].map((reason) => note('unknown', id === '' ? `${reason}, outside a reconcile` : reason, subjectOf(id))),
   );
-  for (const [id, { error, stopped, loop, hasWritten }] of records) {
+  for (const [id, { error, stopped, loop, hasWritten, ignoresPause }] of records) {
+    if (ignoresPause) findings.push(note('resumes', ignoredPause, subjectOf(id)));
     if (unknowns.has(id)) continue;
     if (stopped === 'loops' || loop !== undefined) {
       const summary = loop === undefined ? 'keeps writing although no time passes' : describeLoop(loop);

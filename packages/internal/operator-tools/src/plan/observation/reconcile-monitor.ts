@@ -13,7 +13,7 @@ import {
   RequeueError,
   TerminalError,
 } from '@k8sop/runtime';
-import { currentReconcile, type ReconcileScope } from '@k8sop/runtime/internal';
+import { currentReconcile, pauseReason, type ReconcileScope } from '@k8sop/runtime/internal';
 import { replicatedReason, scopeId, type Unknowns } from './unknowns.ts';
 
 /** A few reconciles of one object at the same instant are normal: one for each step, and for each child that changes. */
@@ -25,6 +25,8 @@ export interface ObjectRecord {
   /** What the last reconcile threw. */
   error: unknown;
   hasWritten: boolean;
+  /** The handler was called for the object although it has the annotation of a pause. */
+  ignoresPause: boolean;
   /** `loops`: it repeats its writes. `hangs`: a reconcile did not return. Either way, its handler is not called again. */
   stopped: 'loops' | 'hangs' | undefined;
   /** The loop that the runtime has noticed. It passes through a child, so time passes, and the horizon ends it. The handler keeps running, because it may finish. */
@@ -90,6 +92,8 @@ export class ReconcileMonitor {
     return async (ctx) => {
       const id = scopeId(currentReconcile());
       const record = this.#recordOf(id);
+      const isDeleted = ctx.resource.metadata.deletionTimestamp !== undefined; // no pause stops a deletion
+      record.ignoresPause ||= !isDeleted && pauseReason(ctx.resource) !== undefined;
       if (record.repeats > maxRepeatsPerInstant) {
         // Polling without a delay is wasteful, but ends once time passes.
         if (record.repeatedWrites < maxRepeatsPerInstant / 2)
@@ -155,6 +159,7 @@ export class ReconcileMonitor {
     const record = this.records.get(id) ?? {
       error: undefined,
       hasWritten: false,
+      ignoresPause: false,
       stopped: undefined,
       loop: undefined,
       instant: -1,

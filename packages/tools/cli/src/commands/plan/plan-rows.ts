@@ -32,6 +32,7 @@ export const actionWords: Readonly<Record<PlanAction, string>> = {
   drops: 'drops fields',
   fails: 'fails',
   loops: 'loops',
+  resumes: 'resumes',
   creates: 'creates',
   changes: 'changes',
   status: 'sets status',

@@ -23,7 +23,8 @@ The settings come from k8sop.config.ts. The options of k8sop manifests override 
   --kubeconfig FILE     default: $KUBECONFIG, or ~/.kube/config
   --context NAME        default: that of the target, else the current context
   --accept KINDS        do not ask about these kinds of findings, such as restarts,scales-down; repeatable. The kinds are
-                        lost-settings, restarts, replaces, deletes, scales-down, rejects, drops, fails, loops, replicated and unknown
+                        lost-settings, restarts, replaces, deletes, scales-down, rejects, drops, fails, loops, resumes,
+                        replicated and unknown
   --yes                 do not ask about any finding
   --harmless ENTRY      as in k8sop plan; repeatable
   --allow-read PATH     as in k8sop plan; repeatable
