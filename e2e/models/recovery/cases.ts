@@ -151,6 +151,12 @@ export const recoveryCases: readonly RecoveryCase[] = [
       await t.delete(Site, 'a');
     },
   },
+  {
+    file: patterns,
+    marker: 'Operator.for(Grant)',
+    operator: 'grants',
+    scenario: edits('Grant', { user: 'ada', role: 'edit', minutes: 60 }, { user: 'ada', role: 'view', minutes: 60 }),
+  },
   { file: patterns, marker: 'randomUUID', scenario: edits('Database', {}) },
   {
     file: patterns,

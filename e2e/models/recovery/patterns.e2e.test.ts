@@ -9,7 +9,7 @@ const program = fileURLToPath(new URL('./main.ts', import.meta.url));
 
 // Invariant `samples-recover`.
 it.concurrent.each([
-  ['patterns.md', 11],
+  ['patterns.md', 12],
   ['run-time-kinds.md', 4],
 ])(
   'the operators of %s pass checkRecovery',

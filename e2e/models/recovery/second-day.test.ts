@@ -6,6 +6,7 @@ import {
   Namespace,
   PersistentVolumeClaim,
   Pod,
+  RoleBinding,
   Secret,
   Service,
   StatefulSet,
@@ -44,6 +45,8 @@ const claims = async ({ t }: RecipeRun) =>
     uid: metadata.uid,
     ...spec?.resources?.requests,
   }));
+const bindings = async ({ t }: RecipeRun) =>
+  (await t.list(RoleBinding)).map(({ subjects, roleRef }) => `${subjects?.[0]?.name} ${roleRef.name}`);
 const dataOf = async ({ t }: RecipeRun, name: string, namespace = 'default') =>
   (await t.get(Secret, name, { namespace }))?.data;
 
@@ -486,6 +489,30 @@ const recipes: readonly Recipe[] = [
         expect(await child()).toBeUndefined();
         await run.put();
         await soon(child).toBeDefined();
+      },
+    },
+  },
+  {
+    page: patterns,
+    marker: 'Operator.for(Grant)',
+    kind: 'Grant',
+    async firstDay(run) {
+      await run.put({ user: 'ada', role: 'edit', minutes: 60 });
+      await soon(() => bindings(run)).toEqual(['ada edit']);
+    },
+    behaviours: {
+      async 'replaces the binding for another role, repairs it, and revokes it at its end'(run) {
+        await run.put({ user: 'bob', role: 'view' });
+        await run.delete(RoleBinding, 'grant-main-view');
+        await run.passMinutes(58);
+        await soon(() => bindings(run)).toEqual(['bob view']);
+        await run.passMinutes(3);
+        expect(await bindings(run)).toEqual([]);
+      },
+      async 'revokes although the binding of the new role cannot be applied'(run) {
+        await run.t.apply(new RoleBinding('grant-main-view').clusterRole('view').user('eve'));
+        await run.put({ role: 'view' });
+        expect(await bindings(run)).not.toContain('ada edit');
       },
     },
   },
