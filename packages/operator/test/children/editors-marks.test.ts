@@ -10,7 +10,9 @@ import {
   Operator,
   Type,
 } from '@k8sop/operator';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { documentedMarks } from '../../../../scripts/docs/documented-marks.ts';
 import { testOperator } from '../test-operator.ts';
 
 const Team = customResource({ group: 'example.com', version: 'v1', kind: 'Team', spec: Type.Object({}) });
@@ -135,3 +137,40 @@ it.each(['example.com/cleanup', 'example.com/earlier'])(
     expect(deleted).toEqual(['blue']);
   },
 );
+
+describe('any marks on the reconciled object', () => {
+  const finalizer = 'example.com/cleanup';
+  const keys = [...documentedMarks().map((mark) => mark.replace(/[/-]$/, '$&teams.example.com')), finalizer];
+  const marks = fc.dictionary(fc.constantFrom(...keys), fc.constantFrom('true', 'false', 'other', ''));
+  const edits = fc.record({ labels: marks, annotations: marks, references: fc.constantFrom(0, 1) });
+
+  it('stop neither a prune nor .onDelete()', async () => {
+    const deleted = new Set<string>();
+    const operator = Operator.for(Team)
+      .owns({ kind: RoleBinding, deletable: true })
+      .withFinalizer(finalizer)
+      .reconcile(async (ctx) => {
+        await ctx.apply(binding(`${ctx.name}-${ctx.labels['role']}`));
+        await ctx.prune(RoleBinding);
+      })
+      .onDelete(async ({ name }) => void deleted.add(name));
+    await using t = await testOperator(operator);
+    let count = 0;
+    const property = fc.asyncProperty(edits, async ({ labels, annotations, references }) => {
+      const name = `team-${count++}`;
+      const { metadata } = await t.apply(team(name, { labels: { role: 'first' } }));
+      const child = await t.until(RoleBinding, `${name}-first`);
+      const lasting = await t.apply(new ConfigMap(String(metadata.uid))); // keeps the Team from the garbage collector
+      const ownerReferences = [lasting, child].slice(0, 1 + references).flatMap((one) => ownedBy(one).ownerReferences);
+      for (const role of ['first', 'second']) {
+        await t.apply(team(name, { labels: { ...labels, role }, annotations, ownerReferences }));
+        await t.idle();
+      }
+      expect(await t.get(RoleBinding, `${name}-first`)).toBeUndefined();
+      await t.delete(Team, name);
+      await t.idle();
+      expect(deleted).toContain(name);
+    });
+    await fc.assert(property, { numRuns: 20 });
+  });
+});
