@@ -84,7 +84,7 @@ export class Site implements AsyncDisposable {
     const credentials = await auth.credentials({ signal: AbortSignal.timeout(callLimitMs) });
     const relay = opened.use(await openRelay(proxyOf(credentials)));
     await removeAll(client);
-    const objects = new TestObjects(client, [Check], new OperatorLog());
+    const objects = new TestObjects(client, auth, [Check], new OperatorLog());
     const definition = `${Check.plural}.${Check.apiVersion.split('/')[0]}`;
     if ((await objects.get(CustomResourceDefinition, definition)) !== undefined) {
       throw new CannotStart(

@@ -5,6 +5,6 @@ export { checkSpecs, type SpecsOptions, type SpecsReport } from './testing/specs
 export { type PlanOptions, planUpdate } from './plan/plan-update.ts';
 export type { FieldChange, Finding, Plan, PlanAction, PlanSubject } from './plan/plan.ts';
 export type { RightsReport } from './testing/rbac-report.ts';
-export type { ObjectOptions, WaitOptions } from './testing/test-objects.ts';
+export type { ObjectOptions, UserOptions, WaitOptions } from './testing/test-objects.ts';
 export type { TestOptions } from './testing/test-cluster.ts';
 export { type OperatorSource, type OperatorTest, testOperator } from './testing/test-operator.ts';

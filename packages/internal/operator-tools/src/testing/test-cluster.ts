@@ -122,10 +122,11 @@ export async function startTestCluster<K extends AnyKind>(
     workloads: workloads && (server.workloads ?? true),
     clock: { nowMs: () => clock.wallMs(), setTimer: (callback, ms) => clock.setTimer(ms, callback) },
   });
-  const client = new HttpKubeClient({ auth: authOf(api, 'tester') });
+  const tester = authOf(api, 'tester');
+  const client = new HttpKubeClient({ auth: tester });
   const known = [...new Set([...specs.flatMap(kindsOf), ...kinds])];
   const log = new OperatorLog(settings.logger);
-  const objects = new TestObjects(client, known, log);
+  const objects = new TestObjects(client, tester, known, log);
   const hidden = await hideClusters();
   const confine = <T>(fn: () => T): T => hidden.run(api.url, fn);
   const serveWebhooks = async (): Promise<LocalWebhooks> =>

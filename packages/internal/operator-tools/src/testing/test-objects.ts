@@ -4,7 +4,9 @@ import type { V1CustomResourceDefinition } from '@k8sop/builders/k8s/apiextensio
 import { groupOf } from '@k8sop/builders/internal';
 import {
   type AnyKind,
+  type ClusterAuth,
   type Duration,
+  HttpKubeClient,
   isStatusError,
   type KubeClient,
   type KubeObject,
@@ -13,12 +15,23 @@ import {
   RuntimeError,
 } from '@k8sop/runtime';
 import { isDefinedKind, parseDuration } from '@k8sop/runtime/internal';
+import { admittedAs } from './admitted-as.ts';
 import type { OperatorLog } from './operator-log.ts';
 
 /** Where a test looks for an object. */
 export interface ObjectOptions {
   /** @default 'default'; kinds of the cluster have none */
   readonly namespace?: string;
+}
+
+/** Who makes a call of a test. */
+export interface UserOptions {
+  /**
+   * The user that webhooks and admission policies see. The call keeps the test's permissions, so that user needs no role. As in a cluster,
+   * the groups also include `system:authenticated`.
+   * @default the user `tester` in the group `system:masters`
+   */
+  readonly as?: { readonly username: string; readonly groups?: readonly string[] };
 }
 
 /** Options of `t.until()` and `t.untilGone()`. */
@@ -41,11 +54,13 @@ const same = (a: AnyKind, b: { readonly apiVersion: string; readonly kind: strin
 export class TestObjects {
   readonly #client: KubeClient;
   readonly #kinds: readonly AnyKind[];
+  readonly #auth: ClusterAuth;
   readonly #log: OperatorLog;
 
-  /** `kinds`: at least those that are not built in. */
-  constructor(client: KubeClient, kinds: readonly AnyKind[], log: OperatorLog) {
+  /** `auth`: the credentials of `client`. `kinds`: at least those that are not built in. */
+  constructor(client: KubeClient, auth: ClusterAuth, kinds: readonly AnyKind[], log: OperatorLog) {
     this.#client = client;
+    this.#auth = auth;
     this.#kinds = kinds;
     this.#log = log;
   }
@@ -73,7 +88,7 @@ export class TestObjects {
     }
   }
 
-  async apply<T extends KubeObject>(manifest: Manifestable<T>): Promise<T> {
+  async apply<T extends KubeObject>(manifest: Manifestable<T>, user: UserOptions = {}): Promise<T> {
     const object = JSON.parse(JSON.stringify(manifest)) as T;
     const kind =
       this.#kinds.find((known) => same(known, object)) ??
@@ -91,10 +106,16 @@ export class TestObjects {
     const options = { fieldManager: 'test', force: true, signal: AbortSignal.timeout(callLimitMs) };
     const { object: applied } = await this.#explained(
       kind,
-      this.#client.apply(kind as ResourceKind<T>, withSourceLine, options),
+      this.#sendAs(user, (client) => client.apply(kind as ResourceKind<T>, withSourceLine, options)),
     );
     if (same(CustomResourceDefinition, object)) await this.#served(object.metadata.name ?? '');
     return applied;
+  }
+
+  async #sendAs<T>({ as: user }: UserOptions, send: (client: KubeClient) => Promise<T>): Promise<T> {
+    if (user === undefined) return send(this.#client);
+    await using client = new HttpKubeClient({ auth: admittedAs(this.#auth, user) });
+    return await send(client);
   }
 
   /** The 404 for a kind that is not served names neither the kind nor the way out. */
@@ -144,10 +165,11 @@ export class TestObjects {
     );
   }
 
-  async delete(kind: AnyKind, name: string, options?: ObjectOptions): Promise<void> {
+  async delete(kind: AnyKind, name: string, options: ObjectOptions & UserOptions = {}): Promise<void> {
+    const signal = AbortSignal.timeout(callLimitMs);
     await this.#explained(
       kind,
-      this.#client.delete(kind, keyOf(kind, name, options), { signal: AbortSignal.timeout(callLimitMs) }),
+      this.#sendAs(options, (client) => client.delete(kind, keyOf(kind, name, options), { signal })),
     );
   }
 

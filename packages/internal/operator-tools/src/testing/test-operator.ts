@@ -24,7 +24,7 @@ import { OperatorProcess } from './operator-process.ts';
 import { missingDeclarations, reportRbac, type RightsReport } from './rbac-report.ts';
 import { SkippedCleanups } from './skipped-cleanups.ts';
 import { startTestCluster, type TestCluster, type TestOptions } from './test-cluster.ts';
-import type { ObjectOptions, WaitOptions } from './test-objects.ts';
+import type { ObjectOptions, UserOptions, WaitOptions } from './test-objects.ts';
 
 /** An operator or a manager, or a function that makes a new one for each start, as a new process would. */
 export type OperatorSource<K extends AnyKind> = Operator<K, never> | Manager | (() => Operator<K, never> | Manager);
@@ -34,9 +34,9 @@ export interface OperatorTest extends AsyncDisposable {
   /** The server, for faults, denials and restarts. */
   readonly api: ApiServer;
   /** Creates or changes an object as a user does, by server-side apply. */
-  apply<T extends KubeObject>(manifest: Manifestable<T>): Promise<T>;
+  apply<T extends KubeObject>(manifest: Manifestable<T>, options?: UserOptions): Promise<T>;
   /** Requests the deletion of an object; finalizers hold it until the operator has handled that. */
-  delete(kind: AnyKind, name: string, options?: ObjectOptions): Promise<void>;
+  delete(kind: AnyKind, name: string, options?: ObjectOptions & UserOptions): Promise<void>;
   /** Undefined when it does not exist. */
   get<T extends KubeObject>(kind: ResourceKind<T>, name: string, options?: ObjectOptions): Promise<T | undefined>;
   /** All objects of a kind in a namespace, such as Jobs whose names the operator chose. */
@@ -173,7 +173,7 @@ export function runOperator<K extends AnyKind>(
   };
   const t: OperatorTest = {
     api,
-    apply: (manifest) => objects.apply(manifest),
+    apply: (manifest, options) => objects.apply(manifest, options),
     delete: (kind, name, options) => objects.delete(kind, name, options),
     get: (kind, name, options) => objects.get(kind, name, options),
     list: (kind, options) => objects.list(kind, options),

@@ -214,9 +214,13 @@ export class ScenarioRun implements AsyncDisposable {
     });
     return {
       ...t,
-      apply: async (manifest) => {
+      apply: async (manifest, options) => {
         const object = JSON.parse(JSON.stringify(manifest)) as KubeObject;
-        return this.#step('apply', () => t.apply(manifest), target(object, object.metadata.name, object.metadata));
+        return this.#step(
+          'apply',
+          () => t.apply(manifest, options),
+          target(object, object.metadata.name, object.metadata),
+        );
       },
       delete: (kind, name, options) =>
         this.#step('delete', () => t.delete(kind, name, options), target(kind, name, options)),

@@ -4,6 +4,8 @@
  *
  * The verb `impersonate` allows it for all requests. With RBAC, `impersonate:KIND` does, too, for requests whose own
  * verb is allowed as `impersonate-on:KIND:VERB`.
+ *
+ * The header `K8sop-Admission-Only` is not part of Kubernetes. With it, only admission sees the other user, as `t.apply` needs for `as`.
  * @see https://kubernetes.io/docs/reference/access-authn-authz/user-impersonation/
  */
 import type { IncomingHttpHeaders } from 'node:http';
@@ -44,7 +46,8 @@ export function requester(
     if (deniedCheck !== undefined)
       throw forbiddenError(authenticated, deniedCheck, authorizer.decide(authenticated, deniedCheck).reason?.());
   }
-  return complete(target);
+  const other = complete(target);
+  return headers['k8sop-admission-only'] === undefined ? other : { ...authenticated, admittedAs: other };
 }
 
 interface TargetUser {

@@ -4,6 +4,8 @@ export interface UserInfo {
   readonly uid?: string;
   readonly groups: readonly string[];
   readonly extra?: Readonly<Record<string, readonly string[]>>;
+  /** The user that admission sees instead. Authorization and the trace keep this one. */
+  readonly admittedAs?: UserInfo;
 }
 
 export const anonymous: UserInfo = { name: 'system:anonymous', groups: ['system:unauthenticated'] };

@@ -74,7 +74,7 @@ export function admissionOf(
     namespace: served.qualifiedName === 'namespaces' ? name : namespace,
     object,
     old,
-    user,
+    user: user.admittedAs ?? user,
     dryRun,
     options: optionsOf(old === undefined ? 'CreateOptions' : 'UpdateOptions', options),
   };
@@ -97,7 +97,7 @@ export function deletionOf(
     namespace: served.qualifiedName === 'namespaces' ? name : namespace,
     object: undefined,
     old,
-    user,
+    user: user.admittedAs ?? user,
     dryRun,
     options: optionsOf('DeleteOptions', given),
   };
