@@ -26,7 +26,7 @@ const operatorGroups: readonly OptionGroup[] = [
   {
     title: 'Own, watch and read other objects',
     text: 'These calls also grant the [RBAC permissions](security.md#permissions). The guide covers [children](../guide/children.md) and [watches](../guide/watches.md).',
-    methods: ['owns', 'adoptExisting', 'watches', 'index', 'uses', 'source'],
+    methods: ['owns', 'adoptExisting', 'watches', 'caches', 'index', 'uses', 'source'],
   },
   {
     title: 'Select objects and changes',

@@ -19,7 +19,7 @@ export {
   type UseOptions,
   type Verb,
 } from './operator-settings.ts';
-export { Operator, type Owned, type QueueOptions, type SourceTarget } from './operator.ts';
+export { type CacheOptions, Operator, type Owned, type QueueOptions, type SourceTarget } from './operator.ts';
 export { pinoLogger, type PinoLogger } from './pino-logger.ts';
 export { type Connection, runControllers } from './run-controllers.ts';
 export { reconciles } from './operator-spec.ts';

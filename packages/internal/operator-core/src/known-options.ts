@@ -15,13 +15,14 @@ export const ownedOptions: Names<OwnedKind> = {
   where: true,
 };
 
-export const watchOptions: Names<Omit<WatchedKind, 'kind' | 'map'>> = {
+export const cacheOptions: Names<Omit<WatchedKind, 'kind' | 'map' | 'where'>> = {
   labels: true,
   metadataOnly: true,
   namespaces: true,
   optional: true,
-  where: true,
 };
+
+export const watchOptions: Names<Omit<WatchedKind, 'kind' | 'map'>> = { ...cacheOptions, where: true };
 
 export const useOptions: Names<UseOptions> = { names: true, subresource: true };
 

@@ -112,7 +112,7 @@ export function useLimits(target: string, options: { readonly names?: readonly s
   return [limit];
 }
 
-/** For the options of `.watches()`, `.validate()` and `.mutate()`. Correct programs often pass an optional value here. */
+/** For the options of `.watches()`, `.caches()`, `.validate()` and `.mutate()`. Correct programs often pass an optional value here. */
 export function scopeLimits(call: string, target: string, options: object): readonly OperatorLimit[] {
   return Object.entries(options)
     .filter(([name, value]) => ['labels', 'namespaces', 'namespaceSelector'].includes(name) && !value)

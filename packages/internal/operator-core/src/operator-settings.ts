@@ -123,7 +123,7 @@ export interface UseOptions {
   readonly names?: readonly string[];
 }
 
-/** Requests that handlers make for a kind, beyond what `.owns()` and `.watches()` imply. */
+/** Requests that handlers make for a kind, beyond what `.owns()`, `.watches()` and `.caches()` imply. */
 export interface Use extends UseOptions {
   readonly kind: AnyKind;
   readonly verbs: readonly Verb[];
@@ -271,7 +271,7 @@ function assertCached({ kind: own, owns, watches }: OperatorSettings['spec'], { 
   if (isCached) return;
   throw new RuntimeError(
     'OPTION_INVALID',
-    `operator of ${own.kind}: .index(${kind.kind}, ${JSON.stringify(name)}) needs ${kind.kind} in .owns() or .watches()`,
+    `operator of ${own.kind}: .index(${kind.kind}, ${JSON.stringify(name)}) needs ${kind.kind} in .owns(), .watches() or .caches()`,
   );
 }
 

@@ -9,6 +9,7 @@
 import type { Manifests } from '@k8sop/builders';
 import { isObject } from '@k8sop/builders/internal';
 import { isDnsLabel, isQualifiedName } from '@k8sop/builders/internal/syntax';
+import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
 import { kindOf } from '@k8sop/builders/kinds';
 import { interceptedRun } from '@k8sop/builders/internal/run-interception';
 import type { Election } from '@k8sop/leader-election';
@@ -42,7 +43,9 @@ import {
   type OwnedKind,
   parseDuration,
   parseLabelSelector,
+  selectorText,
   type WatchedKind,
+  withSelectorTexts,
 } from '@k8sop/runtime/internal';
 import {
   admissionRule,
@@ -76,10 +79,16 @@ import {
 } from './operator-settings.ts';
 import { runControllers } from './run-controllers.ts';
 import { workloadName } from './workload-name.ts';
-import { assertOptions, ownedOptions, useOptions, watchOptions } from './known-options.ts';
+import { assertOptions, cacheOptions, ownedOptions, useOptions, watchOptions } from './known-options.ts';
 
 /** A kind of children, with options for its watch. */
-export type Owned = OwnedKind;
+export type Owned = OwnedKind<string | V1LabelSelector>;
+
+/** Options of `.caches()` and `.watches()`: which objects of the kind are cached, and how much of each. */
+export interface CacheOptions extends Pick<WatchedKind, 'optional' | 'metadataOnly' | 'namespaces'> {
+  /** Label selector of the objects to watch, such as `'app=web'` or `{ matchLabels: { app: 'web' } }`. Others are not cached. @default all */
+  readonly labels?: string | V1LabelSelector;
+}
 
 /** What a source of an operator for `K` can enqueue: an object of that kind, or its key. */
 export type SourceTarget<K extends AnyKind> =
@@ -331,7 +340,13 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * A second call is an error. Remove the call once every object has been reconciled.
    */
   adoptFrom(earlier: EarlierVersions): this {
-    return this.#withOnce('.adoptFrom()', { earlier });
+    const place = { call: '.adoptFrom()', kind: this.#settings.spec.kind.kind };
+    const { selectors, ...rest } = earlier;
+    // A repeated call with the same value is no error, so a value without objects stays that value.
+    const texts = selectors?.some(isObject) ? selectors.map((one) => selectorText(one, 'selectors', place)) : undefined;
+    return this.#withOnce(place.call, {
+      earlier: texts ? { ...rest, selectors: texts } : (earlier as EarlierVersions<string>),
+    });
   }
 
   /**
@@ -456,7 +471,9 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     for (const kind of kinds) assertOwnable(kind);
     const { owns, ownedGroups = [] } = this.#settings.spec;
     const declared = kinds.map((kind) => ('plural' in kind || isKindsIn(kind) ? { kind } : kind));
-    const named = declared.filter((owned): owned is Owned => !isKindsIn(owned.kind));
+    const named = declared
+      .filter((owned): owned is Owned => !isKindsIn(owned.kind))
+      .map((owned) => withSelectorTexts(owned, ['labels'], { call: '.owns()', kind: owned.kind.kind }));
     const groups = declared.flatMap(({ kind, ...options }) => (isKindsIn(kind) ? [ownedGroupsOf(kind, options)] : []));
     return this.#with({
       owns: [...owns, ...named],
@@ -484,7 +501,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   watches<T extends KubeObject>(
     kind: ResourceKind<T>,
     map: (change: Change<Stored<T>>, cache: CachedObjects) => Iterable<MappedObject>,
-    options?: Pick<WatchedKind, 'optional' | 'metadataOnly' | 'namespaces' | 'labels'> & {
+    options?: CacheOptions & {
       // TypeScript infers `T` through `NonNullable` only as a last resort, so a built-in predicate cannot widen a typed kind.
       /** Which changes reach `map`. @default all */
       readonly where?: Predicate<NonNullable<T>>;
@@ -494,22 +511,40 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   watches<T extends KubeObject>(
     kind: ResourceKind<T>,
     map: (change: Change<Stored<T>>, cache: CachedObjects) => Iterable<MappedObject>,
-    options?: Pick<WatchedKind, 'optional' | 'metadataOnly' | 'namespaces' | 'labels'> & {
+    options?: CacheOptions & {
       readonly where?: Predicate<T>;
     },
   ): this;
-  watches(kind: AnyKind, map: unknown, options: Omit<WatchedKind, 'kind' | 'map' | 'where'> = {}): this {
+  watches(kind: AnyKind, map: unknown, options: CacheOptions = {}): this {
     assertOptions('.watches()', options, watchOptions);
-    assertWatchScope(kind, options);
-    const watched = { ...options, kind, map } as unknown as WatchedKind;
-    return this.#with(
-      { watches: [...this.#settings.spec.watches, watched] },
-      scopeLimits('.watches()', kind.kind, options),
-    );
+    if (typeof map !== 'function') {
+      const fix = `pass a function that returns the objects to reconcile, or use .caches(${kind.kind})`;
+      throw new RuntimeError('OPTION_INVALID', `.watches(${kind.kind}): map is ${JSON.stringify(map)}; ${fix}`);
+    }
+    return this.#withWatch('watches', { ...options, kind, map: map as NonNullable<WatchedKind['map']> });
   }
 
   /**
-   * Grants the RBAC permissions for requests that handlers make beyond `.owns()` and `.watches()`. It starts no watch.
+   * Caches a kind that this controller does not own, so that `ctx.get`, `ctx.list` and the `cache` of a map function or a webhook read it
+   * without a request. A change triggers no reconcile, unless a reconcile has read the object with `{ watch: true }`.
+   *
+   * The cache holds every object of the kind, so narrow a large kind with the options `namespaces` and `labels`. Secrets and ConfigMaps are
+   * cached without their `data`, unless you pass `metadataOnly: false`.
+   *
+   * @example
+   * const operator = Operator.for(WebApp).reconcile(reconcile).caches(Service, { labels: 'tier=web' });
+   *
+   * @remarks
+   * It is `.watches()` with a map function that returns nothing. It grants `list` and `watch`, and the manifests include the CRD of a kind
+   * of your own.
+   */
+  caches(kind: AnyKind, options: CacheOptions = {}): this {
+    assertOptions('.caches()', options, cacheOptions);
+    return this.#withWatch('caches', { ...options, kind });
+  }
+
+  /**
+   * Grants the RBAC permissions for requests that handlers make beyond `.owns()`, `.watches()` and `.caches()`. It starts no watch.
    *
    * By default, the permissions hold for every object of the kind in the operator's namespaces. They take effect only when you deploy the
    * manifests again.
@@ -551,7 +586,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 
   /**
    * Limits the operator to these namespaces, also for the kinds that it owns and watches, so its manifests grant a Role in each instead of a
-   * ClusterRole. A `.watches()` with its own `namespaces` uses those.
+   * ClusterRole. A `.watches()` or `.caches()` with its own `namespaces` uses those.
    *
    * If a release drops a namespace, the objects there keep their finalizer, and nothing removes it. List that namespace in `.adoptFrom()`.
    * @default all
@@ -565,8 +600,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Limits the operator to the namespaces whose labels match, such as `'shard=a'`. Watches start and stop as namespaces gain and lose these
-   * labels.
+   * Limits the operator to the namespaces whose labels match, such as `'shard=a'` or `{ matchLabels: { shard: 'a' } }`. Watches start and
+   * stop as namespaces gain and lose these labels.
    *
    * Objects in a namespace that stops matching keep their finalizer and children.
    * @default all namespaces
@@ -577,16 +612,16 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * @remarks
    * It cannot be combined with `.namespaces()`. A second call is an error.
    */
-  namespaceSelector(labels: string): this {
-    assertQueryForm(labels, '.namespaceSelector()');
-    if ((labels ?? '').trim() === '') {
+  namespaceSelector(labels: string | V1LabelSelector): this {
+    const text = selectorText(labels ?? '', 'labels', { call: '.namespaceSelector()', kind: 'Namespace' });
+    if (text.trim() === '') {
       throw new RuntimeError(
         'OPTION_INVALID',
         ".namespaceSelector(): the selector is empty; write it as in 'shard=a', or omit the call",
       );
     }
-    parseLabelSelector(labels);
-    return this.#withOnce('.namespaceSelector()', { namespaceSelector: labels });
+    parseLabelSelector(text);
+    return this.#withOnce('.namespaceSelector()', { namespaceSelector: text });
   }
 
   /**
@@ -608,7 +643,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
   }
 
   /**
-   * Limits the operator to the objects that match these label and field selectors. The API server does the filtering.
+   * Limits the operator to the objects that match these label and field selectors. The API server does the filtering. `labels` is a string,
+   * or an object with `matchLabels` and `matchExpressions`.
    *
    * An object that stops matching loses the finalizer and keeps its children, and `.onDelete()` is not called for it.
    *
@@ -621,13 +657,13 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    *
    * Webhooks still get the requests for objects that do not match. To limit a rule, use its option `labels`.
    */
-  selector(labels: string, fields?: string): this {
-    assertQueryForm(labels, '.selector()');
+  selector(labels: string | V1LabelSelector, fields?: string): this {
+    const text = labels && selectorText(labels, 'labels', { call: '.selector()', kind: this.#settings.spec.kind.kind });
     const selection = {
-      ...(labels === '' ? {} : { labelSelector: labels }),
+      ...(text === '' ? {} : { labelSelector: text }),
       ...(fields === undefined ? {} : { fieldSelector: fields }),
     };
-    return this.#withOnce('.selector()', selection, selectorLimits(labels));
+    return this.#withOnce('.selector()', selection, selectorLimits(text));
   }
 
   /**
@@ -641,7 +677,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   index(name: string, values: (object: Stored<ObjectOf<K>>) => Iterable<string>): this;
   /**
-   * Declares an index over the cached objects of a kind that the operator owns or watches. `values` returns the object's values in the
+   * Declares an index over the cached objects of a kind that the operator owns, watches or caches. `values` returns the object's values in the
    * index, as a list or one string.
    *
    * If the kind is declared only with `labels`, the index covers only the matching objects.
@@ -852,6 +888,15 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
     throw new RuntimeError('OPTION_INVALID', `a second ${call} would replace the first. ${remedy}`);
   }
 
+  #withWatch(method: 'watches' | 'caches', given: CacheOptions & Omit<WatchedKind, 'labels'>): this {
+    const { kind } = given.kind;
+    const call = `.${method}(${kind})`;
+    const watched = withSelectorTexts(given, ['labels'], { call, kind });
+    assertWatchScope(call, watched);
+    const limits = scopeLimits(`.${method}()`, kind, watched);
+    return this.#with({ watches: [...this.#settings.spec.watches, watched] }, limits);
+  }
+
   #withRule(rule: AdmissionRule): Operator<K, Exclude<M, '.reconcile()'>> {
     const { rules = [] } = this.#settings.spec;
     const limits = scopeLimits(`.${rule.type}()`, rule.kind.kind, rule);
@@ -874,14 +919,6 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
 function handlerOf(fn: unknown, call: string): unknown {
   if (typeof fn === 'function') return fn;
   throw new RuntimeError('OPTION_INVALID', `${call}: pass a function`);
-}
-
-function assertQueryForm(labels: unknown, call: string): void {
-  if (!isObject(labels)) return;
-  throw new RuntimeError(
-    'OPTION_INVALID',
-    `${call}: ${JSON.stringify(labels)} is not a string; write it as in 'app=web'`,
-  );
 }
 
 function assertOwnable(kind: unknown): void {
@@ -921,18 +958,15 @@ function assertGroupVerbs(verbs: readonly UsedVerb[]): void {
   );
 }
 
-function assertWatchScope(
-  { kind, namespaced }: AnyKind,
-  { namespaces, labels }: Pick<WatchedKind, 'namespaces' | 'labels'>,
-): void {
+function assertWatchScope(call: string, { kind, namespaces, labels }: WatchedKind): void {
   const reject = (field: string, value: unknown, fix: string): never => {
-    throw new RuntimeError('OPTION_INVALID', `.watches(${kind}): ${field} is ${JSON.stringify(value)}; ${fix}`);
+    throw new RuntimeError('OPTION_INVALID', `${call}: ${field} is ${JSON.stringify(value)}; ${fix}`);
   };
   if (labels !== undefined && typeof labels !== 'string')
     reject('labels', labels, "write a selector such as 'app=web'");
   parseLabelSelector(labels ?? '');
   if (namespaces === undefined) return;
-  if (!namespaced) reject('namespaces', namespaces, 'omit it, because the kind is cluster-scoped');
+  if (!kind.namespaced) reject('namespaces', namespaces, 'omit it, because the kind is cluster-scoped');
   if (!Array.isArray(namespaces) || namespaces.length === 0 || !namespaces.every(isDnsLabel))
     reject('namespaces', namespaces, "list at least one namespace, such as ['shared'], or omit it");
 }

@@ -56,7 +56,7 @@ describe('reads', () => {
     expect(first).toEqual([{ k: 'v' }, 1, expect.objectContaining({ code: 'CACHE_NOT_DECLARED' })]);
     const advice = running.log.lines.filter(({ level }) => level === 'warn').map(({ msg }) => msg);
     expect(advice).toEqual([
-      'a read went to the API server, because its kind is not cached; declare it with owns(), watches() or uses()',
+      'a read went to the API server, because its kind is not cached; declare it with owns(), caches() or uses()',
     ]);
     expect((await running.probe('/metrics')).text).toMatch(/k8sop_live_reads_total\{[^}]*kind="ConfigMap"\} 2/);
     expect((await running.probe('/readyz?verbose')).text).not.toContain('configmaps');
@@ -82,7 +82,7 @@ describe('reads', () => {
     };
     await cluster.create(paths.configmaps, { metadata: { name: 'settings' }, data: { k: 'v' } });
     await cluster.create(paths.webapps, webApp('a'));
-    const remedy = '.watches(ConfigMap, map, { metadataOnly: false })';
+    const remedy = '.caches(ConfigMap, { metadataOnly: false })';
     await using running = await RunningOperator.start(
       cluster,
       webApps(handler).watches(ConfigMap, () => []),

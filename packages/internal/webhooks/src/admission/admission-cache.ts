@@ -24,7 +24,7 @@ export function admissionCache(
       const complete = registry.find(kind, { namespace }) ?? registry.find(kind, { namespace, metadataOnly: true });
       const problem = `another controller caches only some objects of ${kind.kind}`;
       if (complete === undefined)
-        throw new RuntimeError('CACHE_NOT_DECLARED', `${problem}; declare those that handlers read with .watches()`);
+        throw new RuntimeError('CACHE_NOT_DECLARED', `${problem}; declare those that handlers read with .caches()`);
       all = [complete];
     }
     // The namespaces of a selector are known only after the sync.
@@ -44,7 +44,7 @@ export function admissionCache(
 function informersIn(all: Informers, { kind }: AnyKind, namespace: string | undefined): Informers {
   const covering = all.filter(({ namespaces }) => namespace === undefined || namespaces?.includes(namespace) !== false);
   if (all.length === 0 || covering.length > 0) return covering;
-  const fix = `add the namespace to those of the operator, or to .watches(${kind}, map, { namespaces })`;
+  const fix = `add the namespace to those of the operator, or to .caches(${kind}, { namespaces })`;
   throw new RuntimeError('CACHE_NOT_DECLARED', `${kind} is not cached in namespace ${namespace}; ${fix}`);
 }
 

@@ -1,5 +1,6 @@
 /** A handler for any kind, with the requests that it receives: the arguments of `.mutate()` and `.validate(kind, …)`. */
 import { isDnsLabel, parseLabelRequirements } from '@k8sop/builders/internal/syntax';
+import type { V1LabelSelector } from '@k8sop/builders/k8s/meta/v1';
 import {
   type AnyKind,
   type Duration,
@@ -8,7 +9,7 @@ import {
   type ResourceKind,
   RuntimeError,
 } from '@k8sop/runtime';
-import { parseDuration, parseLabelSelector } from '@k8sop/runtime/internal';
+import { parseDuration, parseLabelSelector, withSelectorTexts } from '@k8sop/runtime/internal';
 import type { AdmissionRequest, Findings, RequestFinding } from './admission-handlers.ts';
 
 /** An operation on an object, as admission names it. A patch or an apply is a CREATE or an UPDATE. */
@@ -26,8 +27,8 @@ export interface WebhookOptions<On extends Operation = Operation> {
    * `UPDATE`. @default `ephemeralcontainers` and `resize` for a validator of Pod updates, otherwise none
    */
   readonly subresources?: readonly Subresource[];
-  /** Label selector of the objects, such as `'example.com/inject=true'`. An update matches if its old or its new object does. @default all */
-  readonly labels?: string;
+  /** Label selector of the objects, such as `'inject=true'` or `{ matchLabels: { inject: 'true' } }`. An update matches if its old or its new object does. @default all */
+  readonly labels?: string | V1LabelSelector;
   /**
    * Only objects in these namespaces. This is the only way to include `kube-system`, `kube-node-lease`, the operator's own namespace,
    * or the objects in a namespace with the label `kubernetes.azure.com/managedby=aks`.
@@ -35,7 +36,7 @@ export interface WebhookOptions<On extends Operation = Operation> {
    */
   readonly namespaces?: readonly string[];
   /** Label selector of the objects' namespaces, such as `'team=shop'`. @default as for `namespaces` */
-  readonly namespaceSelector?: string;
+  readonly namespaceSelector?: string | V1LabelSelector;
   /**
    * Whether a request is denied or admitted unchanged if the operator is down, or if the handler throws or times out.
    * @default 'Fail'
@@ -96,6 +97,8 @@ export type RequestValidator<K extends AnyKind, On extends Operation = Operation
 export interface AdmissionRule extends Omit<MutateOptions<Operation>, 'timeout'> {
   readonly type: 'mutate' | 'validate';
   readonly kind: AnyKind;
+  readonly labels?: string;
+  readonly namespaceSelector?: string;
   readonly failurePolicy: 'Fail' | 'Ignore';
   readonly timeoutSeconds: number;
   /** Skips the updates that change only `metadata` or `status`. */
@@ -135,7 +138,9 @@ export function admissionRule(
   for (const name of Object.keys(options))
     check(name, known.includes(name), `is not an option; use ${known.join(', ')}`);
 
-  const { timeout = '10s', failurePolicy = 'Fail', ...rest } = options;
+  const selectors = ['labels', 'namespaceSelector'] as const;
+  const place = { call: `.${type}(${kind.kind})`, kind: kind.kind };
+  const { timeout = '10s', failurePolicy = 'Fail', ...rest } = withSelectorTexts(options, selectors, place);
   const { on, subresources = [], namespaces, reinvocationPolicy = 'Never' } = rest;
   const operations = isMutation ? ['CREATE', 'UPDATE'] : ['CREATE', 'UPDATE', 'DELETE'];
   check(
@@ -151,10 +156,10 @@ export function admissionRule(
   );
   check('subresources', subresources.length === 0 || on.includes('UPDATE'), 'are only updated; add UPDATE to on');
   check('namespaces', namespaces === undefined || isListOf(namespaces, isDnsLabel), 'must list names of namespaces');
-  for (const name of ['labels', 'namespaceSelector'] as const) {
+  for (const name of selectors) {
     check(
       name,
-      options[name] === undefined || isSelector(options[name]),
+      rest[name] === undefined || isSelector(rest[name]),
       "must be a selector without < and >, as in 'app=web'",
     );
   }

@@ -29,7 +29,7 @@ export class KindRegistry {
     }
     throw new RuntimeError(
       'KIND_UNKNOWN',
-      `no kind ${object.kind} in ${object.apiVersion} is built in; pass its token to .owns() or .watches() ` +
+      `no kind ${object.kind} in ${object.apiVersion} is built in; pass its token to .owns() or .caches() ` +
         'so that its plural and scope are known, or declare its group with kindsIn()',
     );
   }

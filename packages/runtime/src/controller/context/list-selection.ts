@@ -1,8 +1,9 @@
 /** The options of `ctx.list` as the objects that they select. Pure. */
 import type { KubeObject } from '../../object/kube-object.ts';
 import { parseLabelSelector } from '../../object/label-selector.ts';
-import { selectorText, withSelectorInLabels } from '../../object/list-selector.ts';
+import { listSelector } from '../../object/list-selector.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
+import { selectorText } from '../../object/selector-text.ts';
 import type { ListOptions } from '../contract/context.ts';
 import type { ControllerSpec } from '../contract/controller-spec.ts';
 import type { Selection } from '../sources/selection-index.ts';
@@ -21,11 +22,12 @@ export function listSelection(
   options: ListOptions,
 ): Selection {
   assertListOptionsAgree(kind, options);
-  const { labels } = withSelectorInLabels(options, call, kind.kind);
+  const labels = listSelector(options, call, kind.kind);
   if (options.watch === true && labels !== undefined) parseLabelSelector(labels); // a watch must not get a malformed one
   const ownerUid = options.owned === true ? (owner.metadata.uid ?? '') : undefined;
   if (options.namespaceSelector !== undefined) {
-    const selected = selectorText(options.namespaceSelector, { option: 'namespaceSelector', call, kind: kind.kind });
+    const selected = selectorText(options.namespaceSelector, 'namespaceSelector', { call, kind: kind.kind });
+    parseLabelSelector(selected);
     return { labels, ownerUid, namespaceLabels: amongOwnNamespaces(spec, selected) };
   }
   const own = options.allNamespaces === true ? undefined : owner.metadata.namespace;

@@ -14,6 +14,6 @@ export function creationTrigger({ kind, namespace, isWatched }: EmptyRead, spec:
     const isInScope = namespace === undefined || namespaces.length === 0 || namespaces.includes(namespace);
     return isSameKind(declared.kind, kind) && isInScope;
   };
-  if (spec.watches.some(covers)) return 'ifMapped';
+  if (spec.watches.some((watched) => watched.map !== undefined && covers(watched))) return 'ifMapped';
   return spec.owns.some(covers) || includesKind(spec.ownedGroups, kind) ? 'ifChild' : 'never';
 }

@@ -21,7 +21,7 @@ workload. For example:
   k8sop manifests src/operator.ts --image registry.example.com/my-operator:1.0.0 | kubectl apply --server-side -f -
 
 FILE is a module that exports the operator or calls .run() on it. The operator is not started. Declare the permissions that
-its handlers need beyond .owns() and .watches(): .uses(Secret, ['get']).
+its handlers need beyond .owns(), .watches() and .caches(): .uses(Secret, ['get']).
 
   --target NAME            a target of k8sop.config.ts. That file has the defaults of FILE and of the options; flags win
   --context NAME           accepted as in the other commands; it must be the target's. This command reads no cluster
