@@ -15,6 +15,8 @@ export interface ContextCall {
   readonly file: string;
   readonly line: number;
   readonly method: 'apply' | 'delete' | 'get' | 'list' | 'prune';
+  /** Set if the call is a `ctx.applyAll`, which applies or prunes this kind. */
+  readonly within?: 'applyAll';
   readonly apiVersion: string;
   readonly kind: string;
   /** The kind of `ctx.resource`, if the type of `ctx` names one. */

@@ -2,6 +2,7 @@
 import { isObject, warningsFailTests } from '@k8sop/builders/internal';
 import { warnOnce } from './own-warnings.ts';
 import { type KubeObject, type LogFields, redactError } from '@k8sop/runtime';
+import { failuresIn } from '@k8sop/runtime/internal';
 import type { HandlerResult } from './operator-client.ts';
 import { withSourceLine } from './operator-log.ts';
 import { isProgrammingError } from './recovery/handler-errors.ts';
@@ -10,7 +11,9 @@ import { isProgrammingError } from './recovery/handler-errors.ts';
 export function warnOfCrash({ kind, metadata }: KubeObject, result: HandlerResult): void {
   if (!('error' in result)) return;
   const handler = metadata.deletionTimestamp === undefined ? '.reconcile()' : '.onDelete()';
-  warnOfError(`${handler} of ${kind} ${metadata.name}`, result.error);
+  // A mistake in the manifests of `ctx.applyAll` usually recurs in each namespace.
+  const error = failuresIn(result.error).find(isProgrammingError);
+  if (isProgrammingError(result.error)) warnOfError(`${handler} of ${kind} ${metadata.name}`, error);
 }
 
 /** The same for the handlers whose errors only the log shows. */

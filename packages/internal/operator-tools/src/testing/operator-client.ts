@@ -24,6 +24,8 @@ export interface Interference {
   watch(kind: ResourceKind): number;
   /** The schemas that earlier runs with the same CRDs have read, by `apiVersion` and kind. */
   readonly schemas?: Map<string, unknown> | undefined;
+  /** Each run must send its writes in the same order, so `ctx.applyAll` takes the namespaces in turn. @default false */
+  readonly numbersWrites?: boolean;
   /** @default always open */
   readonly gate?: LeadershipGate;
   /** The source of jitter. @default the system's */

@@ -55,9 +55,10 @@ export class OperatorProcess {
       metrics: this.#registry,
       webhooks,
     };
+    const inTurn = interference?.numbersWrites === true && { applyAllConcurrency: 1 };
     const run = cluster.confine(() =>
       runControllers(
-        controllers.map(({ spec }) => ({ spec: observed(spec, interference) })),
+        controllers.map(({ spec }) => ({ spec: { ...observed(spec, interference), ...inTurn } })),
         { ...settings, ...ports, probes: false, stopsOnSignals: false },
         { signal: this.#stop.signal },
         this.#clock,

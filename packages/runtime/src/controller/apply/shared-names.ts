@@ -5,7 +5,8 @@ import type { KubeObject } from '../../object/kube-object.ts';
 /** The objects of one reconcile. The last apply of an object counts. */
 export class SharedNames {
   readonly #objects = new Map<string, KubeObject>();
-  readonly #selecting = new Map<string, KubeObject>();
+  /** By namespace. */
+  readonly #selecting = new Map<string | undefined, Map<string, KubeObject>>();
   /** The namespaces and names of the other objects. */
   readonly #places = new Set<string>();
   readonly #lookup = {
@@ -16,7 +17,8 @@ export class SharedNames {
     if (!mayTakePart(object)) return;
     const id = idOf(object.kind, object.metadata.namespace, object.metadata.name);
     if (selectsPods(object)) {
-      this.#selecting.set(id, object);
+      const { namespace } = object.metadata;
+      this.#selecting.set(namespace, (this.#selecting.get(namespace) ?? new Map()).set(id, object));
       return;
     }
     this.#objects.set(id, object);
@@ -31,7 +33,7 @@ export class SharedNames {
     const id = idOf(object.kind, object.metadata.namespace, object.metadata.name);
     const find = (kind: string, namespace: string | undefined, name: string): KubeObject | undefined =>
       idOf(kind, namespace, name) === id ? object : this.#lookup.find(kind, namespace, name);
-    const unaffected = [...this.#selecting.values()].filter(
+    const unaffected = [...(this.#selecting.get(object.metadata.namespace)?.values() ?? [])].filter(
       (one) => sharedNameProblem(one, this.#lookup) === undefined,
     );
     return unaffected.map((one) => sharedNameProblem(one, { find })).find((problem) => problem !== undefined);
@@ -40,7 +42,8 @@ export class SharedNames {
   /** Each Service or PodDisruptionBudget that selects two workloads. */
   problems(): readonly { readonly object: KubeObject; readonly problem: string }[] {
     if (this.#places.size === this.#objects.size) return []; // no two have one name
-    return [...this.#selecting.values()].flatMap((object) => {
+    const selecting = [...this.#selecting.values()].flatMap((ofNamespace) => [...ofNamespace.values()]);
+    return selecting.flatMap((object) => {
       const problem = sharedNameProblem(object, this.#lookup);
       return problem === undefined ? [] : [{ object, problem }];
     });

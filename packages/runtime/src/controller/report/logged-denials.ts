@@ -7,6 +7,7 @@ import { isUnavailable } from '../../client/unavailable.ts';
 import { isRuntimeError } from '../../errors.ts';
 import { parseKey } from '../../object/object-key.ts';
 import { RequeueError } from '../contract/author-errors.ts';
+import { failuresIn } from '../reconcile-state/apply-all-error.ts';
 import { isPermanentlyInvalid } from '../reconcile-state/reconcile-outcome.ts';
 import { messageOf } from '../reconcile-state/thrown-value.ts';
 import { fingerprintOf } from '../diagnostics/failure-message.ts';
@@ -27,7 +28,7 @@ export class LoggedDenials {
 
   /** Whether to log it; with `ofNamespace`, once for all objects of the namespace. */
   shouldLog(key: string, error: Error, { ofNamespace }: { readonly ofNamespace: boolean }): boolean {
-    if (!this.#isPersistent(error)) return true;
+    if (!failuresIn(error).every((failure) => this.#isPersistent(failure))) return true;
     const isUnreachable = isUnavailable(error) && isRuntimeError(error);
     const subject = isUnreachable ? serverSubject : ofNamespace ? namespaceSubject(key) : key;
     const message = isUnreachable ? 'away' : ofNamespace ? 'ending' : fingerprintOf(messageOf(error));

@@ -14,9 +14,13 @@ import {
 import type { ContextCall } from '@k8sop/operator/internal/plan';
 import type { CallExpression, Node, ObjectLiteralExpression, SourceFile, Type, TypeReference } from 'typescript-5.9';
 
+type Method = ContextCall['method'] | 'applyAll';
+type WrittenKind = Readonly<Partial<Record<'apiVersion' | 'kind', string | undefined>>>;
+
 /** The position of each method's options. */
-const optionsAt: Readonly<Record<ContextCall['method'], number>> = {
+const optionsAt: Readonly<Record<Method, number>> = {
   apply: 1,
+  applyAll: 1,
   delete: 2,
   get: 2,
   list: 1,
@@ -65,11 +69,16 @@ function callsOf(project: TypeScriptProject, call: CallExpression): readonly Con
   if (!ts.isPropertyAccessExpression(call.expression)) return [];
   const { expression: ctx, name } = call.expression;
   if (!Object.hasOwn(optionsAt, name.text) || !hasProperty(project, ctx, 'reconcileId')) return [];
-  const method = name.text as ContextCall['method'];
+  const called = name.text as Method;
   const owner = literalOf(project, fieldOf(project, checker.getTypeAtLocation(ctx), 'resource'), 'kind');
-  const options = optionsOf(project, call.arguments[optionsAt[method]]);
-  return kindsOf(project, call, method).flatMap(({ apiVersion, kind }) =>
-    apiVersion && kind ? [{ ...placeOf(call), method, apiVersion, kind, owner, options }] : [],
+  const options = optionsOf(project, call.arguments[optionsAt[called]]);
+  const callsFor = (method: ContextCall['method'], kinds: readonly WrittenKind[]): readonly ContextCall[] =>
+    kinds.flatMap(({ apiVersion, kind }) =>
+      apiVersion && kind ? [{ ...placeOf(call), method, apiVersion, kind, owner, options }] : [],
+    );
+  if (called !== 'applyAll') return callsFor(called, kindsOf(project, call, called));
+  return [...callsFor('apply', appliedKindsOf(project, call)), ...callsFor('prune', prunedKindsOf(project, call))].map(
+    (one) => ({ ...one, within: called }),
   );
 }
 
@@ -77,15 +86,53 @@ function kindsOf(
   project: TypeScriptProject,
   call: CallExpression,
   method: ContextCall['method'],
-): readonly Readonly<Partial<Record<'apiVersion' | 'kind', string | undefined>>>[] {
+): readonly WrittenKind[] {
   const [first] = call.arguments;
   // TypeScript widens the strings of a plain manifest.
   const isPlain = method === 'apply' && call.typeArguments === undefined && first !== undefined;
   const written = isPlain && project.ts.isObjectLiteralExpression(first) ? stringsOf(project, first) : {};
-  return objectTypesOf(project, call, method).map((type) => ({
-    apiVersion: literalOf(project, type, 'apiVersion') ?? written['apiVersion'],
-    kind: literalOf(project, type, 'kind') ?? written['kind'],
-  }));
+  return objectTypesOf(project, call, method).map((type) => kindOfType(project, type, written));
+}
+
+function kindOfType(project: TypeScriptProject, type: Type | undefined, written: WrittenKind = {}): WrittenKind {
+  return {
+    apiVersion: literalOf(project, type, 'apiVersion') ?? written.apiVersion,
+    kind: literalOf(project, type, 'kind') ?? written.kind,
+  };
+}
+
+/** The kinds of the results of a `ctx.applyAll`, and those of the plain manifests that are written in its list. */
+function appliedKindsOf(project: TypeScriptProject, call: CallExpression): readonly WrittenKind[] {
+  const { ts, checker } = project;
+  const [results] = checker.getTypeArguments(checker.getTypeAtLocation(call) as TypeReference);
+  const [list] = call.arguments;
+  const isWritten = call.typeArguments === undefined && list !== undefined && ts.isArrayLiteralExpression(list);
+  const plain = isWritten ? [...list.elements].filter((item) => ts.isObjectLiteralExpression(item)) : [];
+  const typed = itemsOf(project, results).map((type) => kindOfType(project, type));
+  return [...typed, ...plain.map((item) => stringsOf(project, item))];
+}
+
+function prunedKindsOf(project: TypeScriptProject, call: CallExpression): readonly WrittenKind[] {
+  const options = call.arguments[optionsAt.applyAll];
+  const tokens = options && fieldOf(project, project.checker.getTypeAtLocation(options), 'pruneDespiteFailures');
+  return itemsOf(project, tokens).map((token) => kindOfType(project, fieldOf(project, token, '~object')));
+}
+
+/** The types that the items of an array or a tuple may have. */
+function itemsOf({ checker }: TypeScriptProject, lists: Type | undefined): readonly Type[] {
+  const isList = (type: Type): boolean => checker.getPropertyOfType(type, 'length') !== undefined;
+  return membersOf(lists)
+    .filter(isList)
+    .flatMap((list) => checker.getTypeArguments(list as TypeReference))
+    .flatMap(membersOf);
+}
+
+/** The members of a union, or else the type itself. TypeScript 7 has other methods for that than 5 and 6. */
+function membersOf(type: Type | undefined): readonly Type[] {
+  if (type === undefined) return [];
+  const native = type as { isUnionType?(): boolean; getTypes(): readonly Type[] } & Type;
+  if (native.isUnionType !== undefined) return native.isUnionType() ? native.getTypes() : [type];
+  return type.isUnion() ? type.types : [type];
 }
 
 /** The properties whose values are string literals. */

@@ -32,7 +32,7 @@ export function forbiddenCallWarnings(file: string, operator: object): readonly 
   if (lines.length === 0) return [];
   const problem = "the operator's declarations do not allow these calls, so they fail if they run";
   const exemption = 'If a call never runs in this installation, write ctx.apply<KubeObject>(…), or its kind as AnyKind';
-  const message = [problem, ...lines, exemption].join('\n  ');
+  const message = [problem, ...new Set(lines), exemption].join('\n  ');
   if (calls.some((call) => writesUndeclaredChild(operator, call))) throw new RuntimeError('OPTION_INVALID', message);
   return [message];
 }
@@ -48,8 +48,8 @@ function callsIn(file: string): ModuleCalls | undefined {
   }
 }
 
-function lineOf({ file, line, method, kind, owner }: ContextCall, declaration: string): string {
+function lineOf({ file, line, method, within, kind, owner }: ContextCall, declaration: string): string {
   const operator = owner === undefined ? 'the operator' : `the operator of ${owner}`;
   const article = /^[AEIO]/.test(kind) ? 'an' : 'a';
-  return `${relative('.', file)}:${line}: ctx.${method} of ${article} ${kind}: ${operator} needs ${declaration}`;
+  return `${relative('.', file)}:${line}: ctx.${within ?? method} of ${article} ${kind}: ${operator} needs ${declaration}`;
 }

@@ -14,7 +14,7 @@ import {
   type ObjectKey,
   type ResourceKind,
 } from '@k8sop/runtime';
-import { currentReconcile, includesGroup } from '@k8sop/runtime/internal';
+import { currentReconcile, failuresIn, includesGroup } from '@k8sop/runtime/internal';
 import { groupKind } from '../identity.ts';
 import { isNeverCopied, type NeededKind } from '../input/operator-needs.ts';
 import { writeVerbs } from '../input/server-dry-run.ts';
@@ -60,10 +60,10 @@ export class UncopiedKinds {
     const get = (ctx: object, name: string | symbol): unknown => {
       const member: unknown = Reflect.get(ctx, name);
       if (typeof member !== 'function') return member;
-      if (name !== 'apply' && name !== 'kindOf') return member.bind(ctx);
+      if (name !== 'apply' && name !== 'applyAll' && name !== 'kindOf') return member.bind(ctx);
       return (...args: unknown[]) =>
         (member.apply(ctx, args) as Promise<unknown>).catch((error: unknown) => {
-          this.#noteMiss(error);
+          for (const failure of failuresIn(error)) this.#noteMiss(failure);
           throw error;
         });
     };

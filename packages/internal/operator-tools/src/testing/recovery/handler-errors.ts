@@ -1,5 +1,6 @@
 /** Classifies the error with which the last reconcile of an object ended. Pure. */
 import { isRuntimeError, redactError, RequeueError, type RuntimeErrorCode, TerminalError } from '@k8sop/runtime';
+import { failuresIn } from '@k8sop/runtime/internal';
 
 /** The last reconcile of an object has thrown. */
 export interface HandlerFailure {
@@ -12,6 +13,10 @@ const misuses: ReadonlySet<RuntimeErrorCode> = new Set(['OPTION_INVALID', 'CACHE
 
 /** Whether only a change of the operator's code can end the error. */
 export function isProgrammingError(error: unknown): boolean {
+  return failuresIn(error).some(isMistake);
+}
+
+function isMistake(error: unknown): boolean {
   if (typeof error !== 'object' || error === null || !('message' in error)) return true;
   if (isRuntimeError(error)) return misuses.has(error.code);
   const { name, code } = error as Error & { readonly code?: unknown };

@@ -106,7 +106,11 @@ export class ScenarioRun implements AsyncDisposable {
       ...specs.flatMap(({ pacing }) => [pacing?.debounce?.quietMs ?? 0, pacing?.rateLimit?.perMs ?? 0]),
     );
     return new ScenarioRun({ cluster, history, pacingMs, deviation }, (interference) =>
-      runOperator(cluster, first, source, { ...interference, schemas: options.installed?.schemas }),
+      runOperator(cluster, first, source, {
+        ...interference,
+        schemas: options.installed?.schemas,
+        numbersWrites: true,
+      }),
     );
   }
 

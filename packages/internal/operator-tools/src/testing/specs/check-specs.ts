@@ -13,6 +13,7 @@ import {
   RuntimeError,
   TerminalError,
 } from '@k8sop/runtime';
+import { failuresIn } from '@k8sop/runtime/internal';
 import type { Path } from '../recovery/align-trees.ts';
 import { Alarm, runCases } from '../recovery/alarms.ts';
 import { assertBudget, assertNames, selects, warnOfUnreadableResult } from '../recovery/check-options.ts';
@@ -343,7 +344,9 @@ function rejectionIn(error: unknown, depth = 0): Error | undefined {
   if (!(error instanceof Error) || error instanceof TerminalError || depth > maxCauses) return undefined;
   const isRejection =
     Object(error).code === 'BUILDER_INVALID' || (isStatusError(error) && ![404, 409].includes(error.code));
-  return isRejection ? error : rejectionIn(error.cause, depth + 1);
+  if (isRejection) return error;
+  const inner = [...failuresIn(error).filter((failure) => failure !== error), error.cause];
+  return inner.map((one) => rejectionIn(one, depth + 1)).find((rejection) => rejection !== undefined);
 }
 
 function errorsIn({ failures, hasWorkloads }: Settled, mayBeRejected: boolean): readonly string[] {
