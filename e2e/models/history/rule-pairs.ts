@@ -9,6 +9,19 @@ function pair(kind: string, path: string, first: unknown, second: unknown): Pair
   return { kind, changes: { [path]: [first, second] } };
 }
 
+function unchanged(kind: string, path: string, value: unknown) {
+  return [
+    `does not write a ${kind} with ${path}: ${JSON.stringify(value)} again`,
+    pair(kind, path, value, value),
+  ] as const;
+}
+
+const cpuTarget = {
+  type: 'Resource',
+  resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 50 } },
+};
+const limits = (limit: object) => [{ type: 'Container', ...limit }];
+
 /** With the findings that remain. */
 export const rulePairs: readonly (readonly [behaviour: string, pair: Pair, findings?: readonly RegExp[]])[] = [
   ['removes a dropped service account', pair('Deployment', `${pod}.serviceAccountName`, 'one', undefined)],
@@ -52,6 +65,44 @@ export const rulePairs: readonly (readonly [behaviour: string, pair: Pair, findi
   ],
   ['does not write empty annotations again', pair('StatefulSet', 'metadata.annotations', undefined, {})],
   ['does not write an empty keyed list again', pair('Deployment', `${pod}.containers.0.env`, [{ name: 'A' }], [])],
+  unchanged('HorizontalPodAutoscaler', 'spec.metrics', []),
+  unchanged('Job', 'spec.selector', { matchLabels: {} }),
+  unchanged('Job', `${pod}.containers.0.resources`, { claims: [] }),
+  unchanged('Namespace', 'spec.finalizers', []),
+  unchanged('NetworkPolicy', 'spec', { podSelector: { matchLabels: {} }, ingress: [], egress: [], policyTypes: [] }),
+  unchanged('NetworkPolicy', 'spec', { podSelector: {}, egress: [{}], policyTypes: [] }),
+  unchanged('PersistentVolumeClaim', 'spec.dataSource', {}),
+  unchanged('Pod', 'spec.tolerations', []),
+  unchanged('Service', 'spec.clusterIPs', []),
+  unchanged('Service', 'spec.ipFamilies', []),
+  unchanged('Service', 'spec.sessionAffinityConfig', { clientIP: {} }),
+  unchanged('LimitRange', 'spec.limits', limits({ max: { cpu: '2' } })),
+  unchanged(
+    'LimitRange',
+    'spec.limits',
+    limits({
+      min: { cpu: '0.1', 'ephemeral-storage': '1Mi' },
+      max: { cpu: '2', memory: '1Gi' },
+      default: { cpu: '1' },
+      defaultRequest: {},
+    }),
+  ),
+  ['derives emptied policyTypes again', pair('NetworkPolicy', 'spec.policyTypes', ['Ingress', 'Egress'], [])],
+  ['gives emptied metrics their default', pair('HorizontalPodAutoscaler', 'spec.metrics', [cpuTarget], [])],
+  [
+    'derives a dropped default limit again',
+    pair(
+      'LimitRange',
+      'spec.limits',
+      limits({ max: { cpu: '2' }, default: { cpu: '1' } }),
+      limits({ max: { cpu: '2' } }),
+    ),
+  ],
+  [
+    "rejects a Pod's emptied tolerations",
+    pair('Pod', 'spec.tolerations', [{ key: 'b', operator: 'Exists' }], []),
+    [/edit fails: .*existing toleration/s],
+  ],
   ['applies an empty selector, which selects all pods', pair('PodDisruptionBudget', 'spec.selector', null, {})],
   [
     'rejects a dropped clusterIP: None as a change of an immutable field',
