@@ -16,7 +16,7 @@ import { assertKindName } from '../apply/user-references.ts';
 import { RequeueError } from '../contract/author-errors.ts';
 import type { ApplyAllOptions, Manifestable } from '../contract/context.ts';
 import { messageWithCauses } from '../diagnostics/failure-message.ts';
-import { ApplyAllError, type FailedCall, maxShownFailures } from '../reconcile-state/apply-all-error.ts';
+import { about, ApplyAllError, type FailedCall, maxShownFailures } from '../reconcile-state/apply-all-error.ts';
 import { outcomeOfError } from '../reconcile-state/reconcile-outcome.ts';
 import { asError } from '../reconcile-state/thrown-value.ts';
 import type { KindResolver } from './kind-resolver.ts';
@@ -106,7 +106,7 @@ export class ApplyAll {
     const skipped = this.#steps.filter(({ outcome }) => outcome === undefined).length;
     const count = `${total - appliedCount - skipped} of ${total} manifests failed`;
     const first = this.#failed.slice(0, maxShownFailures);
-    const shown = first.map(({ subject, error }) => `${subject}: ${messageWithCauses(error)}`);
+    const shown = first.map(({ subject, error }) => about(subject, messageWithCauses(error)));
     if (first.length < this.#failed.length) shown.push(`and ${this.#failed.length - first.length} more`);
     return `ctx.applyAll(): ${count}${skipped === 0 ? '' : ` (${skipped} skipped)`}: ${shown.join('; ')}`;
   }

@@ -37,10 +37,15 @@ export function withFirstFailures(error: Error): Error {
   return changed(error, { stack: error.stack, errors: error.errors.slice(0, maxShownFailures) });
 }
 
+/** `message`, which then begins with `subject`. */
+export function about(subject: string, message: string): string {
+  return message.startsWith(`${subject} `) ? message : `${subject}: ${message}`;
+}
+
 /** A copy of the same class, so that `isRuntimeError(error, code)` holds. Several applies may share one error, so the original stays. */
 function withSubject({ subject, error }: FailedCall): Error {
   const message = messageOf(error);
-  const named = `${subject}: ${message}`;
+  const named = about(subject, message);
   return changed(error, { message: named, stack: error.stack?.replace(message, () => named) });
 }
 
