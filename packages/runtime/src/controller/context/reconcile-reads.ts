@@ -1,12 +1,12 @@
 /** `ctx.get` and `ctx.list` of one reconcile, and the watches that they ask for. */
 import { Namespace } from '@k8sop/builders/kinds';
 import type { KubeObject } from '../../object/kube-object.ts';
-import { formatKey, keyTextOf, type ObjectKey } from '../../object/object-key.ts';
+import { keyTextOf, type ObjectKey } from '../../object/object-key.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
 import type { GetOptions, ListOptions } from '../contract/context.ts';
 import type { ReconcileFacts } from '../reconcile-state/reconcile-facts.ts';
 import type { Selection } from '../sources/selection-index.ts';
-import { type Subscription, subscriptionToList } from '../sources/trigger-watch.ts';
+import type { Subscription, Target } from '../sources/subscription.ts';
 import type { ContextEnvironment } from './context-environment.ts';
 import { unwatchableList } from './handler-mistakes.ts';
 import { listSelection } from './list-selection.ts';
@@ -29,7 +29,7 @@ export class ReconcileReads {
   async get<T extends KubeObject>(kind: ResourceKind<T>, key: ObjectKey, options: GetOptions): Promise<T | undefined> {
     const { signal, emptyReads } = this.#active;
     const isWatched = options.watch === true && (key.namespace === undefined || (await this.#watches(key.namespace)));
-    const confirm = isWatched ? this.#subscribe({ kind, reason: 'watched', target: formatKey(key) }) : undefined;
+    const confirm = isWatched ? this.#subscribe(kind, { type: 'object', key }) : undefined;
     const object = await this.#environment.reader.get(kind, key, { ...options, signal });
     confirm?.(object === undefined ? [] : [object]);
     const read = { kind, ...key, isWatched };
@@ -48,7 +48,7 @@ export class ReconcileReads {
     const selectsNamespaces = options.namespaceSelector !== undefined;
     if (isWatched && kind.namespaced && !selectsNamespaces && !(await this.#watches(namespace)))
       throw unwatchableList(kind, namespace);
-    const confirm = isWatched ? this.#subscribe(subscriptionToList(kind, selection)) : undefined;
+    const confirm = isWatched ? this.#subscribe(kind, { type: 'list', selection }) : undefined;
     const query = { labels, ownerUid, from, index, isWatched, signal };
     const namespaces = selectsNamespaces ? await this.#namespacesOf(selection, options) : undefined;
     const objects = await (namespaces === undefined
@@ -67,7 +67,7 @@ export class ReconcileReads {
     const { spec, reader } = this.#environment;
     if (labels === undefined) return spec.namespaces.length > 0 ? spec.namespaces : undefined;
     const isWatched = watch === true;
-    const confirm = isWatched ? this.#subscribe(subscriptionToList(Namespace, { labels, isFilter: true })) : undefined;
+    const confirm = isWatched ? this.#subscribe(Namespace, { type: 'filter', selection: { labels } }) : undefined;
     const found = await reader.list(Namespace, { labels, from, isWatched, signal: this.#active.signal });
     confirm?.(found);
     return found.map(({ metadata }) => metadata.name ?? '');
@@ -81,7 +81,8 @@ export class ReconcileReads {
   }
 
   /** Call it before the read, and its result with the objects that the read has found. */
-  #subscribe(subscription: Subscription): (found: readonly KubeObject[]) => void {
+  #subscribe(kind: ResourceKind, target: Target): (found: readonly KubeObject[]) => void {
+    const subscription = { kind, reason: 'watched', target } as const;
     const { triggerWatches } = this.#environment;
     const key = keyTextOf(this.#owner);
     triggerWatches.subscribe(key, subscription);
