@@ -7,7 +7,7 @@ import type { ReportFinding } from './lint-rule.ts';
 import { allContainers } from './pod-references.ts';
 
 /** Longest name of a StatefulSet whose revision label still fits. */
-const maxStatefulSetName = 52;
+export const maxStatefulSetName = 52;
 
 /** Workloads with long-running pods. */
 const longRunningKinds = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']);

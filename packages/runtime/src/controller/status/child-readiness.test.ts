@@ -6,6 +6,11 @@ const child = (kind: string, spec: object, status: object, generation = 2): Kube
   ({ apiVersion: 'apps/v1', kind, metadata: { name: 'web', generation }, spec, status }) as KubeObject;
 const deployed = { observedGeneration: 2, replicas: 3, updatedReplicas: 3, availableReplicas: 3 };
 const onNodes = { observedGeneration: 2, desiredNumberScheduled: 3, updatedNumberScheduled: 3, numberAvailable: 3 };
+const withoutPods = (name: string, hash: string): KubeObject => ({
+  ...child('StatefulSet', { replicas: 3 }, { observedGeneration: 2, updateRevision: `${name}-${hash}` }),
+  metadata: { name, generation: 2 },
+});
+const longName = 'a'.repeat(53);
 const deadline = { type: 'Progressing', status: 'False', reason: 'ProgressDeadlineExceeded', message: 'timed out' };
 const certificate = (conditions: object[], status: object = {}): KubeObject =>
   ({
@@ -95,6 +100,11 @@ it.each([
     child('DaemonSet', { updateStrategy: { type: 'OnDelete' } }, { ...onNodes, updatedNumberScheduled: 2 }),
     'True UpdatePending DaemonSet web has 3 of 3 pods available, and 2 up to date',
   ],
+  [
+    withoutPods(longName, '5d4f7b9c8d'),
+    `False RollingOut StatefulSet ${longName} cannot create pods: its name has 53 characters, so their label controller-revision-hash exceeds 63; use a name of at most 52 characters`,
+  ],
+  [withoutPods(longName, '5d4f7b9c8'), `False RollingOut StatefulSet ${longName} has 0 of 3 pods up to date`],
   [child('DaemonSet', {}, onNodes), 'True RolledOut DaemonSet web has 3 of 3 pods available'],
   [
     child('DaemonSet', {}, { ...onNodes, updatedNumberScheduled: 2 }),
