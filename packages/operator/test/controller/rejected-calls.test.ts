@@ -324,6 +324,61 @@ it.each<[string, Step, unknown]>([
   expect(t.outcomes).toEqual([passed, outcome]);
 });
 
+describe('ctx.apply of the reconciled object', () => {
+  const own = { apiVersion: App.apiVersion, kind: App.kind, metadata: { name: 'shop', labels: { a: 'b' } } };
+  const withStatus =
+    (status: object | null, options = {}): Step =>
+    (ctx) =>
+      ctx.apply({ ...own, status }, options);
+
+  it.each<[string, Step, unknown]>([
+    ['a changed status', withStatus({ id: 'a', phase: 'Up' }), failing('ignored status.phase')],
+    ['a changed status and owned: false', withStatus({ id: 'b' }, { owned: false }), failing('ignored status.id')],
+    ['an unchanged copy', withStatus({ id: 'a' }), passed],
+    ['an empty status', withStatus({}), passed],
+    ['null as the status', withStatus(null), passed],
+    [
+      'a copy that ctx.setStatus has outdated',
+      inOrder((ctx) => ctx.setStatus({ id: 'b' }), withStatus({ id: 'a' })),
+      passed,
+    ],
+    [
+      'the status that ctx.setStatus has stored',
+      inOrder((ctx) => ctx.setStatus({ id: 'b' }), withStatus({ id: 'b' })),
+      passed,
+    ],
+  ])('gets %s', async (_, apply, outcome) => {
+    await using t = await run((ctx) => ctx.setStatus({ id: 'a' }), apply);
+    expect(t.outcomes).toEqual([passed, outcome]);
+    expect((await t.get(App, 'shop'))?.metadata.labels).toEqual({ a: 'b' });
+  });
+
+  it('passes if the kind has no status subresource, although the API server adds a default to the status', async () => {
+    const status = Type.Object({
+      shards: Type.Array(Type.Object({ size: Type.Optional(Type.Integer({ default: 1 })) })),
+    });
+    const Pool = customResource({ group: 'example.com', version: 'v1', kind: 'Pool', spec: Type.Object({}), status });
+    const { apiVersion, kind, plural } = Pool;
+    const token = { apiVersion, kind, plural, namespaced: true };
+    const ended = Promise.withResolvers<string>();
+    const manifest = { apiVersion, kind, metadata: { name: 'shop' }, status: { shards: [{}] } };
+    const operator = Operator.for(token)
+      .uses(token, ['patch'])
+      .reconcile(async (ctx) => ended.resolve(await outcomeOf(ctx.apply(manifest))));
+    const crd = Pool.crd().toJSON();
+    const versions = crd.spec.versions.map((version) => ({ ...version, subresources: {} }));
+    await using t = await testOperator(operator, { definitions: [{ ...crd, spec: { ...crd.spec, versions } }] });
+    await t.apply(Pool.manifest('shop', { spec: {} }));
+    expect(await ended.promise).toBe(passed);
+    expect((await t.get(Pool, 'shop'))?.status).toEqual({ shards: [{ size: 1 }] });
+  });
+
+  it('throws again if the apply is skipped', async () => {
+    await using t = await run(withStatus({ id: 'a' }), withStatus({ id: 'a' }));
+    expect(t.outcomes).toEqual([failing('ignored status.id'), failing('ignored status.id')]);
+  });
+});
+
 it('rejects a plain Role whose empty resourceNames would grant every object', async () => {
   const rules = [{ apiGroups: [''], resources: ['secrets'], verbs: ['get'], resourceNames: [] }];
   await using t = await run((ctx) =>

@@ -2,7 +2,7 @@
 import { isObject } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { valueAt } from '../object/json-pointer.ts';
-import type { JsonObject, JsonValue, KubeObject } from '../object/kube-object.ts';
+import { asJson, type JsonObject, type JsonValue, type KubeObject } from '../object/kube-object.ts';
 
 /** A value that a patch sets as a whole. `null` removes the field, and `{}` creates an absent map. */
 export interface PatchedField {
@@ -31,6 +31,13 @@ function fieldsOf(patch: JsonObject): readonly PatchedField[] {
       ? [{ path: [name], value }]
       : below.map((field) => ({ ...field, path: [name, ...field.path] }));
   });
+}
+
+/** The fields that a write of `patch` has not stored in `after`. A field that only repeats its value in `read` asks for no change. */
+export function ignoredFields(patch: JsonObject, read: KubeObject, after: KubeObject): readonly PatchedField[] {
+  return patchedFields(patch).filter(
+    (field) => !sameJson(field.value, {}) && !isPatched(asJson(after), field) && !isPatched(asJson(read), field),
+  );
 }
 
 /** Whether patching the field would leave `object` as it is. */

@@ -1,11 +1,12 @@
 /**
  * The rules by which `ctx.apply` differs from a plain apply, in the order in which a manifest meets them.
  *
- * k8sop rejects a call that the API server would accept in only two cases, and each check names its own:
+ * k8sop rejects a call that the API server would accept in only three cases, and each check names its own:
  *
  * - Code: the code alone decides. That line fails each time it runs, whatever the spec, the cluster and the timing.
  * - Harm: going on would do harm that a retry cannot undo. It would lose data, take someone else's object, run finished work again, or
  *   grant more than the manifest shows.
+ * - Effect: the call would resolve without its effect.
  *
  * In each other case, a rule gives the one right result. docs/reference/context.md has the table for authors.
  *
@@ -17,11 +18,13 @@ import { assertKeysHaveValues, assertNoEmptyNames, assertNoSpreadIn } from '@k8s
 import type { SharedInformers } from '../../cache/shared-informers.ts';
 import { RuntimeError } from '../../errors.ts';
 import { assertFieldsAwaited } from '../../object/assert-awaited.ts';
-import type { KubeObject } from '../../object/kube-object.ts';
+import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../../object/object-key.ts';
 import { isKept, keepAnnotation, refersToKind } from '../../object/owner-ref.ts';
 import { isSameKind, type ResourceKind } from '../../object/resource-kind.ts';
 import type { ConsistentWriter } from '../../write/consistent-writer.ts';
+import type { FieldSet } from '../../write/field-set.ts';
+import { ignoredFields } from '../../write/merge-patch.ts';
 import type { WriteOptions } from '../../write/object-writer.ts';
 import {
   type ControllerSpec,
@@ -108,6 +111,8 @@ export const checksBeforeSend: readonly Check[] = [
 export const rulesOfStored: readonly StoredRule[] = [
   // Harm, if someone has set `policyTypes`: the policy would allow more than its manifest shows.
   ({ kind, desired }, stored, { writer, write }) => enforceEgress(writer, { kind, desired, stored }, write),
+  // Effect: the API server has dropped the status.
+  assertOwnStatusStored,
   warnOfCronJobName,
 ];
 
@@ -168,6 +173,23 @@ function assertKeepsSecretKeys({ desired }: PlacedManifest, { secretKeys }: Rule
   if (omitted.length === 0) return;
   const problem = `Secret ${keyTextOf(desired)} is applied again without ${omitted.join(', ')}, which this reconcile has applied`;
   reject(`${problem}; set all keys in one apply, or add one with ctx.patch`);
+}
+
+/** Without a status subresource, the apply owns a part of the status, which the API server may have merged or defaulted. */
+function assertOwnStatusStored({ desired }: PlacedManifest, stored: KubeObject, { owner }: RuleScope): void {
+  const { status } = asJson(desired);
+  if (!status || stored.metadata.uid !== owner.metadata.uid) return;
+  const isApplied = stored.metadata.managedFields?.some(
+    ({ operation, subresource, fieldsV1 }) =>
+      operation === 'Apply' && !subresource && (fieldsV1 as FieldSet | undefined)?.['f:status'] !== undefined,
+  );
+  if (isApplied === true) return;
+  const sent = JSON.parse(JSON.stringify({ status })) as JsonObject; // a Date is sent as a string
+  const [ignored] = ignoredFields(sent, owner, stored);
+  if (ignored === undefined) return;
+  reject(
+    `the API server ignored ${ignored.path.join('.')}; write the status with ctx.setStatus, and omit it from the manifest`,
+  );
 }
 
 /** Both objects exist already, so the apply has passed. */
