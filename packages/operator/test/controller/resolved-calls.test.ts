@@ -196,8 +196,8 @@ describe('behind a watch that lags', () => {
   const key = { namespace: 'default', name: 'scratch' };
   const optionsOf = ({ signal }: Ctx) => ({ fieldManager: 'plain', signal });
   const childOf = (ctx: Ctx) => ({
-    apiVersion: 'v1',
-    kind: 'ServiceAccount',
+    apiVersion: 'v1' as const,
+    kind: 'ServiceAccount' as const,
     metadata: { ...key, ownerReferences: [ctx.ownerReference()] },
   });
   const labelled = { metadata: { labels: { by: 'client' } } };
