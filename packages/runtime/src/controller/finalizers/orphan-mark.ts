@@ -7,6 +7,7 @@
  *
  * Kubernetes does not specify this, so `e2e/test/orphan-mark.test.ts` checks it on each supported version.
  */
+import type { Change } from '../../cache/informer.ts';
 import type { JsonPatchOperation } from '../../client/kube-client.ts';
 import { isDenied, isServerStatus } from '../../client/status-error.ts';
 import type { KubeObject } from '../../object/kube-object.ts';
@@ -26,6 +27,13 @@ export function orphanMarkOf({ metadata }: KubeObject): 'absent' | 'intact' | 't
   const items = (entry?.fieldsV1 as FieldSet | undefined)?.['f:metadata']?.['f:finalizers'];
   if (items === undefined) return 'absent';
   return orphanItem in items ? 'intact' : 'tripped';
+}
+
+/** Only this change asks for a new mark. An absent mark alone does not, or k8sop would loop beside a webhook that strips `managedFields`. */
+export function losesOrphanMark(change: Change<KubeObject>): boolean {
+  return (
+    change.type === 'updated' && orphanMarkOf(change.previous) === 'intact' && orphanMarkOf(change.object) === 'absent'
+  );
 }
 
 /** Sends nothing if the mark is intact. An owner that may not be changed stays unmarked, as it stays without an inventory. */
