@@ -11,6 +11,7 @@ const withoutPods = (name: string, hash: string): KubeObject => ({
   metadata: { name, generation: 2 },
 });
 const longName = 'a'.repeat(53);
+const nameTooLong = `False RollingOut StatefulSet ${longName} cannot create pods: its name has 53 characters, so their label controller-revision-hash exceeds 63; use a name of at most 52 characters`;
 const deadline = { type: 'Progressing', status: 'False', reason: 'ProgressDeadlineExceeded', message: 'timed out' };
 const certificate = (conditions: object[], status: object = {}): KubeObject =>
   ({
@@ -100,10 +101,8 @@ it.each([
     child('DaemonSet', { updateStrategy: { type: 'OnDelete' } }, { ...onNodes, updatedNumberScheduled: 2 }),
     'True UpdatePending DaemonSet web has 3 of 3 pods available, and 2 up to date',
   ],
-  [
-    withoutPods(longName, '5d4f7b9c8d'),
-    `False RollingOut StatefulSet ${longName} cannot create pods: its name has 53 characters, so their label controller-revision-hash exceeds 63; use a name of at most 52 characters`,
-  ],
+  [withoutPods(longName, '5d4f7b9c8d'), nameTooLong],
+  [builtIn('apps/v1', 'StatefulSet', { metadata: { name: longName, generation: 1 } }), nameTooLong],
   [withoutPods(longName, '5d4f7b9c8'), `False RollingOut StatefulSet ${longName} has 0 of 3 pods up to date`],
   [child('DaemonSet', {}, onNodes), 'True RolledOut DaemonSet web has 3 of 3 pods available'],
   [
