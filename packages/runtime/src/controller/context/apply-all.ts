@@ -16,7 +16,7 @@ import { assertKindName } from '../apply/user-references.ts';
 import { RequeueError } from '../contract/author-errors.ts';
 import type { ApplyAllOptions, Manifestable } from '../contract/context.ts';
 import { messageWithCauses } from '../diagnostics/failure-message.ts';
-import { about, ApplyAllError, type FailedCall, maxShownFailures } from '../reconcile-state/apply-all-error.ts';
+import { ApplyAllError, maxShownFailures, withSubject } from '../reconcile-state/apply-all-error.ts';
 import { outcomeOfError } from '../reconcile-state/reconcile-outcome.ts';
 import { asError } from '../reconcile-state/thrown-value.ts';
 import type { KindResolver } from './kind-resolver.ts';
@@ -52,7 +52,8 @@ export class ApplyAll {
   readonly #turn: TurnBudget;
   /** The kinds of the manifests since the last cluster-scoped one, which may have been a CRD. Undefined for an unknown kind. */
   readonly #kinds = new Map<string, ResourceKind | undefined>();
-  readonly #failed: FailedCall[] = [];
+  /** In the order of the list, and then that of the prune. */
+  readonly #errors: Error[] = [];
   #steps: readonly Step[] = [];
 
   constructor(ports: ApplyAllPorts) {
@@ -76,8 +77,9 @@ export class ApplyAll {
     });
     for (const [index, { manifest, target, outcome }] of this.#steps.entries()) {
       signal.throwIfAborted();
-      if (outcome === undefined) await spare(manifest).then(() => this.#giveWay());
-      else if ('error' in outcome) this.#failed.push({ subject: subjectOf(target, index), error: outcome.error });
+      if (outcome === undefined) await spare(manifest);
+      else if ('error' in outcome) this.#errors.push(withSubject(subjectOf(target, index), outcome.error));
+      await this.#giveWay();
     }
   }
 
@@ -86,18 +88,18 @@ export class ApplyAll {
     try {
       await prune();
     } catch (thrown) {
-      this.#failed.push({ subject: 'the prune', error: this.#asFailure(thrown) });
+      this.#errors.push(withSubject('the prune', this.#asFailure(thrown)));
     }
   }
 
   /** The stored objects, in the order of the list. @throws ApplyAllError, RequeueError */
   results(): KubeObject[] {
-    const errors = this.#failed.map(({ error }) => error);
+    const errors = this.#errors;
     const stored = this.#steps.flatMap(({ outcome }) => (outcome && 'stored' in outcome ? [outcome.stored] : []));
     if (errors.length === 0) return stored;
     if (errors.every((error) => error instanceof RequeueError))
       throw errors.reduce((first, error) => (error.afterMs < first.afterMs ? error : first));
-    throw new ApplyAllError(this.#message(stored.length), this.#failed);
+    throw new ApplyAllError(errors, this.#message(stored.length));
   }
 
   /** It depends on no timing, so equal failures give an equal `Degraded`. */
@@ -105,9 +107,8 @@ export class ApplyAll {
     const total = this.#steps.length;
     const skipped = this.#steps.filter(({ outcome }) => outcome === undefined).length;
     const count = `${total - appliedCount - skipped} of ${total} manifests failed`;
-    const first = this.#failed.slice(0, maxShownFailures);
-    const shown = first.map(({ subject, error }) => about(subject, messageWithCauses(error)));
-    if (first.length < this.#failed.length) shown.push(`and ${this.#failed.length - first.length} more`);
+    const shown = this.#errors.slice(0, maxShownFailures).map(messageWithCauses);
+    if (shown.length < this.#errors.length) shown.push(`and ${this.#errors.length - shown.length} more`);
     return `ctx.applyAll(): ${count}${skipped === 0 ? '' : ` (${skipped} skipped)`}: ${shown.join('; ')}`;
   }
 

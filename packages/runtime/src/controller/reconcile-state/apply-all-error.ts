@@ -2,51 +2,40 @@
 import { errorCopy } from '../../redaction/error-copy.ts';
 import { messageOf } from './thrown-value.ts';
 
-/** A call within `ctx.applyAll` that has failed. */
-export interface FailedCall {
-  /** Such as `Secret shop/pull`. */
-  readonly subject: string;
-  readonly error: Error;
-}
-
 /** The failures that the message and the log show. An event has room for about three. */
 export const maxShownFailures = 3;
 
-/** The errors as they were thrown. */
-const originals = new WeakMap<ApplyAllError, readonly Error[]>();
+/** By the result of `withSubject`, the error as it was thrown. */
+const originals = new WeakMap<Error, Error>();
 
-/** Authors see an `AggregateError`. Its message has the first failures already. */
+/** Authors see an `AggregateError`. Its `errors` come from `withSubject`, and its message has the first of them already. */
 export class ApplyAllError extends AggregateError {
-  constructor(message: string, failed: readonly FailedCall[]) {
-    super(failed.map(withSubject), message);
-    originals.set(
-      this,
-      failed.map(({ error }) => error),
-    );
-  }
+  declare errors: Error[];
 }
 
-/** The failures of a `ctx.applyAll`, or else only `error` itself. */
+/**
+ * `error` with a message that begins with `subject`, such as `Secret shop/pull`. It keeps its class, so that `isRuntimeError(error, code)`
+ * holds. It is a copy, because several applies may share one error.
+ */
+export function withSubject(subject: string, error: Error): Error {
+  const message = messageOf(error);
+  if (message.startsWith(`${subject} `)) return error;
+  const named = `${subject}: ${message}`;
+  const copy = changed(error, { message: named, stack: error.stack?.replace(message, () => named) });
+  originals.set(copy, error);
+  return copy;
+}
+
+/** The failures of a `ctx.applyAll` as they were thrown, or else only `error` itself. */
 export function failuresIn<E>(error: E): readonly (E | Error)[] {
-  return (error instanceof ApplyAllError && originals.get(error)) || [error];
+  if (!(error instanceof ApplyAllError) || error.errors.length === 0) return [error]; // a handler may have emptied the list
+  return error.errors.map((failure) => originals.get(failure) ?? failure);
 }
 
 /** For a log line, which must not hold the stack traces of a thousand failures. */
 export function withFirstFailures(error: Error): Error {
   if (!(error instanceof ApplyAllError) || error.errors.length <= maxShownFailures) return error;
   return changed(error, { stack: error.stack, errors: error.errors.slice(0, maxShownFailures) });
-}
-
-/** `message`, which then begins with `subject`. */
-export function about(subject: string, message: string): string {
-  return message.startsWith(`${subject} `) ? message : `${subject}: ${message}`;
-}
-
-/** A copy of the same class, so that `isRuntimeError(error, code)` holds. Several applies may share one error, so the original stays. */
-function withSubject({ subject, error }: FailedCall): Error {
-  const message = messageOf(error);
-  const named = about(subject, message);
-  return changed(error, { message: named, stack: error.stack?.replace(message, () => named) });
 }
 
 function changed(error: Error, members: Readonly<Record<string, unknown>>): Error {
