@@ -28,7 +28,7 @@ describe.each(
     '.selector()': (labels: Selector) => sites().selector(labels),
     '.namespaceSelector()': (labels: Selector) => sites().namespaceSelector(labels),
     '.owns()': (labels: Selector) => sites().owns({ kind: Secret, labels }),
-    '.watches(Secret)': (labels: Selector) => sites().watches(Secret, Array.of, { labels }),
+    '.watches(Secret)': (labels: Selector) => sites().watches(Secret, () => [], { labels }),
     '.caches(Secret)': (labels: Selector) => sites().caches(Secret, { labels }),
     '.adoptFrom()': (labels: Selector) => sites().adoptFrom({ selectors: [labels] }),
     '.validate(Secret)': (labels: Selector) => sites().validate(Secret, { on: ['CREATE'], labels }, admit),
@@ -49,9 +49,9 @@ describe.each(
   });
 
   it('rejects labels without matchLabels', () => {
-    expect(() => declare({ app: 'web' } as V1LabelSelector)).toThrow(
-      new RegExp(`^${RegExp.escape(call)}: \\w+ {"app":"web"} is invalid: .*put labels below matchLabels`),
-    );
+    const declaring = () => declare({ app: 'web' } as V1LabelSelector);
+    expect(declaring).toThrow(`${call}: `);
+    expect(declaring).toThrow('{"app":"web"} is invalid: it has no field "app"; put labels below matchLabels');
   });
 });
 

@@ -142,7 +142,11 @@ describe.each(Object.entries(compilers))('with TypeScript %s', (_, typescript) =
       await ctx.apply<KubeObject>(new Secret('a'));
       await ctx.get(Secret as AnyKind, 'a');
       await ctx.list(on ? Secret : Deployment);
-      await ctx.client.get(Secret, { namespace: 'a', name: 'b' });`;
+      await ctx.client.get(Secret, { namespace: 'a', name: 'b' });
+      await ctx.applyAll([new Secret('a'), { apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }]);
+      const mixed = ['a'].flatMap((name) => [new Secret(name), Site.manifest(name, { spec: {} })]);
+      await ctx.applyAll(mixed, { pruneDespiteFailures: [Pod] });
+      await ctx.applyAll<KubeObject[]>([{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }]);`;
     const files = {
       'tsconfig.json': JSON.stringify({ compilerOptions }),
       'main.ts': "export * from './handler.js';",
@@ -164,6 +168,11 @@ describe.each(Object.entries(compilers))('with TypeScript %s', (_, typescript) =
       ['Site', 'prune', 'v1', 'Pod', {}],
       ['Site', 'prune', 'v1', 'Secret', {}],
       ['Site', 'apply', 'v1', 'Service', {}],
+      ['Site', 'apply', 'v1', 'Secret', {}],
+      ['Site', 'apply', 'v1', 'Service', {}],
+      ['Site', 'apply', 'v1', 'Secret', { pruneDespiteFailures: '[Pod]' }],
+      ['Site', 'apply', 'example.com/v1', 'Site', { pruneDespiteFailures: '[Pod]' }],
+      ['Site', 'prune', 'v1', 'Pod', { pruneDespiteFailures: '[Pod]' }],
     ]);
   });
 

@@ -109,7 +109,10 @@ function appliedKindsOf(project: TypeScriptProject, call: CallExpression): reado
   const isWritten = call.typeArguments === undefined && list !== undefined && ts.isArrayLiteralExpression(list);
   const plain = isWritten ? [...list.elements].filter((item) => ts.isObjectLiteralExpression(item)) : [];
   const typed = itemsOf(project, results).map((type) => kindOfType(project, type));
-  return [...typed, ...plain.map((item) => stringsOf(project, item))];
+  // The versions of TypeScript order the members of a union differently.
+  return [...typed, ...plain.map((item) => stringsOf(project, item))].sort((a, b) =>
+    String(a.kind).localeCompare(String(b.kind)),
+  );
 }
 
 function prunedKindsOf(project: TypeScriptProject, call: CallExpression): readonly WrittenKind[] {
