@@ -21,7 +21,7 @@ const restSeconds = [1, 3, 30];
 const selectors: Readonly<Record<ColorSelector, NonNullable<ListOptions['selector']>>> = {
   any: {},
   red: { matchLabels: { color: 'red' } },
-  blue: { matchExpressions: [{ key: 'color', operator: 'In', values: ['blue'] }] },
+  blue: 'color in (blue)',
   notRed: { matchExpressions: [{ key: 'color', operator: 'NotIn', values: ['red'] }] },
   either: { matchExpressions: [{ key: 'color', operator: 'Exists' }] },
 };
@@ -103,8 +103,8 @@ class Run {
       .uses(kinds[listed], ['list', 'watch'])
       .uses(Namespace, ['list', 'watch'])
       .reconcile((ctx) => this.#reconcile(ctx));
-    if (cachesObjects) operator = operator.watches(kinds[listed], () => [], { metadataOnly: false });
-    if (cachesNamespaces) operator = operator.watches(Namespace, () => []);
+    if (cachesObjects) operator = operator.caches(kinds[listed], { metadataOnly: false });
+    if (cachesNamespaces) operator = operator.caches(Namespace);
     if (limit === 'namespaceSelector') return operator.namespaceSelector(`shard=${this.#id}`);
     return operator.namespaces(...this.#namespaces.slice(0, -1).map(({ name }) => name));
   }

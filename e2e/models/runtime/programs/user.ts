@@ -46,7 +46,7 @@ export class User {
 
   async list(kind: Target['kind'], { labels = '' }: ListOptions = {}): Promise<readonly KubeObject[]> {
     if (kind === 'Monitor') return [];
-    const query = { ...options, namespace: this.#namespace, labelSelector: labels };
+    const query = { ...options, namespace: this.#namespace, labelSelector: labels as string };
     return (await this.#client.listPage(kinds[kind], query)).items;
   }
 
