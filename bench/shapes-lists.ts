@@ -55,7 +55,7 @@ const whole = { metadataOnly: false };
 
 export const listShapes: readonly Shape[] = [
   reading('list-watched', true, (operator) => operator.uses(ConfigMap, ['list', 'watch'])),
-  reading('list-watched-cached', true, (operator) => operator.watches(ConfigMap, () => [], whole)),
+  reading('list-watched-cached', true, (operator) => operator.caches(ConfigMap, whole)),
   reading('list-mapped-cached', false, (operator) =>
     operator.watches(
       ConfigMap,
