@@ -25,7 +25,7 @@ import { TestObjects } from './test-objects.ts';
 /** Options of `testOperator`. */
 export interface TestOptions {
   /**
-   * Further custom resources that the cluster has. Kinds that the operator reconciles, owns or watches are installed automatically if
+   * Further custom resources that the cluster has. Kinds that the operator reconciles, owns, watches or caches are installed automatically if
    * `customResource` or `k8sop-manifests types --own` made them.
    *
    * @example
