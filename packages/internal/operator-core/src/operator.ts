@@ -82,7 +82,7 @@ import { workloadName } from './workload-name.ts';
 import { assertOptions, cacheOptions, ownedOptions, useOptions, watchOptions } from './known-options.ts';
 
 /** A kind of children, with options for its watch. */
-export type Owned = OwnedKind<string | V1LabelSelector>;
+export type Owned = OwnedKind;
 
 /** Options of `.caches()` and `.watches()`: which objects of the kind are cached, and how much of each. */
 export interface CacheOptions extends Pick<WatchedKind, 'optional' | 'metadataOnly' | 'namespaces'> {
@@ -341,12 +341,12 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    */
   adoptFrom(earlier: EarlierVersions): this {
     const place = { call: '.adoptFrom()', kind: this.#settings.spec.kind.kind };
-    const { selectors, ...rest } = earlier;
-    // A repeated call with the same value is no error, so a value without objects stays that value.
-    const texts = selectors?.some(isObject) ? selectors.map((one) => selectorText(one, 'selectors', place)) : undefined;
-    return this.#withOnce(place.call, {
-      earlier: texts ? { ...rest, selectors: texts } : (earlier as EarlierVersions<string>),
-    });
+    const { selectors = [] } = earlier;
+    // The same argument may be passed again, so it is copied only if it must change.
+    const inQueryForm = [...selectors].some(isObject)
+      ? { ...earlier, selectors: selectors.map((selector) => selectorText(selector, 'selectors', place)) }
+      : earlier;
+    return this.#withOnce(place.call, { earlier: inQueryForm as NonNullable<OperatorSettings['spec']['earlier']> });
   }
 
   /**
