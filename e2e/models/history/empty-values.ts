@@ -11,8 +11,8 @@ export interface EmptyValue {
   readonly addsStruct: boolean;
 }
 
-/** The API server writes the first two, and `ctx.apply` rejects empty `resourceNames`. */
-const skippedFields = ['status', 'managedFields', 'resourceNames'];
+/** Only the API server may write the first three, and `ctx.apply` rejects empty `resourceNames`. */
+const skippedFields = ['status', 'managedFields', 'overhead', 'resourceNames'];
 const maxAddedStructs = 2;
 
 export function emptyValuesOf(kind: string, content: object): readonly EmptyValue[] {

@@ -10,7 +10,7 @@ import { type Apply, type Child, Cohort, type Release, type Server } from './coh
 import { differences } from './differences.ts';
 import { describeChanges, type Pair } from './pairs.ts';
 
-/** A pair is `invalid` if the API server, or the previous release, rejects one of its manifests for a new object. */
+/** A pair is `invalid` if the API server, or the previous release, rejects one of its manifests for a new object. It is `not served` if the server lacks its kind or a field. */
 export type Outcome = readonly string[] | 'invalid' | 'not served';
 
 interface Trial {
@@ -115,6 +115,7 @@ async function editAll(cohort: Cohort, trials: readonly Trial[], release: Releas
   );
   const edit = async ({ edited, fresh }: Trial, rejection: string | undefined, apply: Apply): Promise<Outcome> => {
     if (rejection?.includes('"NAME" is invalid')) return 'invalid';
+    if (rejection?.includes('field not declared in schema')) return 'not served';
     if (rejection !== undefined) return [`edit fails for a new object: ${rejection}`];
     const error = await apply(edited, 1);
     if (error !== undefined) return [`edit fails: ${error}`];
