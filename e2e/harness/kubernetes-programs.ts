@@ -1,14 +1,17 @@
 /** The programs that tests and models run: those on the PATH if their versions fit, or else conda-forge's, installed below `node_modules`. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { delimiter, isAbsolute, join, resolve } from 'node:path';
+import { defaultKubernetes } from './kubernetes-version.ts';
+
+const printsDefault = new RegExp(`v${defaultKubernetes}\\.`);
 
 /** For each program: the arguments that print its version, what they must print, and its package. */
 const programs = {
   etcd: ['--version', /Version: 3\.([4-9]|\d\d)\./, 'etcd>=3.4,<4'],
-  'kube-apiserver': ['--version', /v1\.34\./, 'kubernetes-server=1.34'],
-  'kube-controller-manager': ['--version', /v1\.34\./, 'kubernetes-server=1.34'],
-  kubectl: ['version --client', /v1\.34\./, 'kubernetes-client=1.34'],
+  'kube-apiserver': ['--version', printsDefault, `kubernetes-server=${defaultKubernetes}`],
+  'kube-controller-manager': ['--version', printsDefault, `kubernetes-server=${defaultKubernetes}`],
+  kubectl: ['version --client', printsDefault, `kubernetes-client=${defaultKubernetes}`],
   helm: ['version --short', /^v4\./, 'kubernetes-helm=4'],
   prometheus: ['--version', /^prometheus/, 'prometheus'],
 } as const;
@@ -29,9 +32,11 @@ export function usePrograms(names: readonly Program[] = all): void {
   for (const name of names) checked.add(name);
 }
 
-/** The folder with `kube-apiserver` and `kube-controller-manager` of that version. The first call installs them. */
-export function serverPrograms(version: string): string {
-  return install(`kubernetes-${version}`, [`kubernetes-server==${version}`], `Kubernetes ${version} is not installed`);
+/** The folder with `kube-apiserver` and `kube-controller-manager`, for a result of `parseKubernetes`. The first call for a version installs it. */
+export function serverPrograms(kubernetes: string): string {
+  if (isAbsolute(kubernetes)) return kubernetes;
+  const need = `Kubernetes ${kubernetes} is not installed`;
+  return install(`kubernetes-${kubernetes}`, [`kubernetes-server==${kubernetes}`], need);
 }
 
 function fits(name: Program): boolean {

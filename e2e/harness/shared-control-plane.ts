@@ -12,14 +12,15 @@ import { createInterface } from 'node:readline';
 import type { TestProject } from 'vitest/node';
 import { ControlPlane } from './control-plane.ts';
 import { serverPrograms } from './kubernetes-programs.ts';
-import { selectedKubernetes } from './kubernetes-version.ts';
+import { selectedKubernetes, versionOf } from './kubernetes-version.ts';
 
 export type SharedControlPlane = Pick<ControlPlane, 'access' | 'kubeconfig'> & AsyncDisposable;
 
 const lingerMs = 60_000;
 
 /** Vitest's projects share one environment, and each has a version of its own. */
-const socketVariable = (version = ''): string => `K8SOP_TEST_CONTROL_PLANE${version.replaceAll('.', '_')}`;
+const socketVariable = (kubernetes?: string): string =>
+  `K8SOP_TEST_CONTROL_PLANE_${versionOf(kubernetes).replaceAll(/\W/g, '_')}`;
 
 /** Resolves when the API server is ready. */
 export async function sharedControlPlane(): Promise<SharedControlPlane> {
@@ -31,9 +32,9 @@ export async function sharedControlPlane(): Promise<SharedControlPlane> {
 }
 
 /** Vitest's global setup. Returns its teardown. */
-export async function setup({ config }: TestProject): Promise<() => Promise<void>> {
-  const version = selectedKubernetes(config.env) ?? selectedKubernetes();
-  if (version !== undefined) serverPrograms(version); // a download must not count against a test's timeout
+export async function setup({ config, vitest }: TestProject): Promise<() => Promise<void>> {
+  const kubernetes = selectedKubernetes(config.env) ?? selectedKubernetes();
+  if (kubernetes !== undefined) serverPrograms(kubernetes); // a download must not count against a test's timeout
   const users = new Set<Socket>();
   let plane: Promise<ControlPlane> | undefined;
   let stopped: Promise<unknown> = Promise.resolve();
@@ -43,6 +44,11 @@ export async function setup({ config }: TestProject): Promise<() => Promise<void
     stopped = Promise.allSettled([stopped, plane?.then((started) => started[Symbol.asyncDispose]())]);
     plane = undefined;
   };
+  const onExit = (error: Error): void => {
+    vitest.logger.error(error.message);
+    vitest.state.catchError(error, 'The shared control plane has ended');
+    void vitest.cancelCurrentRun('test-failure');
+  };
   const server = createServer((socket) => {
     clearTimeout(idle);
     users.add(socket);
@@ -51,14 +57,14 @@ export async function setup({ config }: TestProject): Promise<() => Promise<void
       users.delete(socket);
       if (users.size === 0) idle = setTimeout(stop, lingerMs).unref();
     });
-    plane ??= ControlPlane.start(AbortSignal.timeout(170_000), { version });
+    plane ??= ControlPlane.start(AbortSignal.timeout(170_000), { kubernetes, onExit });
     plane.then(
       ({ access, kubeconfig }) => socket.write(`${JSON.stringify({ access, kubeconfig })}\n`),
       (error: Error) => socket.end(`${JSON.stringify({ error: error.message })}\n`),
     );
   });
   const directory = await mkdtemp(join(tmpdir(), 'k8sop-shared-')); // private, because the socket gives out credentials
-  process.env[socketVariable(version)] = join(directory, 'socket');
+  process.env[socketVariable(kubernetes)] = join(directory, 'socket');
   await once(server.listen(join(directory, 'socket')), 'listening');
   return async () => {
     server.close();

@@ -6,18 +6,20 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { endOfExperiment } from '../harness/end-of-experiment.ts';
 import { serverPrograms, usePrograms } from '../harness/kubernetes-programs.ts';
-import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
+import { isKubernetesBefore, parseKubernetes, versionOf } from '../harness/kubernetes-version.ts';
 import { batchesOn, versions } from './suites.ts';
 
-const usage = `Usage: npm run test:release -- versions [VERSION…] [--only SUITE]…
+const usage = `Usage: npm run test:release -- versions [VERSION|FOLDER]… [--only SUITE]…
 
 Runs every suite on every version, or those that you name. The logs are in results/versions.
 
   VERSION        ${versions.join(', ')}
-  --only SUITE   short, or the name of a model`;
+  FOLDER         has kube-apiserver and kube-controller-manager of any version
+  --only SUITE   short, runtime-kinds, or the name of a model`;
 
 interface Suite {
-  readonly version: string;
+  /** A version or a folder. */
+  readonly kubernetes: string;
   readonly name: string;
   readonly command: readonly string[];
 }
@@ -30,38 +32,41 @@ try {
     allowPositionals: true,
     options: { help: { type: 'boolean' }, only: { type: 'string', multiple: true } },
   });
+  const selected = positionals.length === 0 ? versions : positionals.map(parseKubernetes);
   if (values.help) console.log(usage);
-  else await runAll(select(select(versions.flatMap(suitesOn), 'version', positionals), 'name', values.only ?? []));
+  else await runAll(select(selected.flatMap(suitesOn), values.only ?? []));
 } catch (error) {
   console.error(`versions: ${signal.aborted ? 'interrupted' : (error as Error).message}`);
   process.exitCode = 2;
 }
 
-function suitesOn(version: string): Suite[] {
+function suitesOn(kubernetes: string): Suite[] {
   const sim = [process.execPath, '--conditions=@k8sop/source', 'scripts/sim.ts'];
   return [
-    { version, name: 'short', command: ['vitest', 'run', '--project=short set'] },
-    ...batchesOn(version).map((batch) => {
-      const [name = '', ...flags] = batch.split(' ');
-      return { version, name, command: [...sim, name, ...flags] };
+    { kubernetes, name: 'short', command: ['vitest', 'run', '--project=short set'] },
+    ...batchesOn(kubernetes).map((batch) => {
+      const [model = '', ...flags] = batch.split(' ');
+      const name = flags.includes('--kinds') ? `${model}-kinds` : model;
+      return { kubernetes, name, command: [...sim, model, ...flags] };
     }),
   ];
 }
 
-function select(suites: readonly Suite[], key: 'version' | 'name', wanted: readonly string[]): readonly Suite[] {
-  const known = [...new Set(suites.map((suite) => suite[key]))];
+function select(suites: readonly Suite[], wanted: readonly string[]): readonly Suite[] {
+  const known = [...new Set(suites.map(({ name }) => name))];
   const unknown = wanted.find((value) => !known.includes(value));
   if (unknown !== undefined) throw new Error(`${unknown} is not one of ${known.join(', ')}`);
-  return suites.filter((suite) => wanted.length === 0 || wanted.includes(suite[key]));
+  return suites.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
 }
 
 async function runAll(suites: readonly Suite[]): Promise<void> {
   usePrograms();
-  for (const { version } of suites) serverPrograms(version);
+  for (const { kubernetes } of suites) serverPrograms(kubernetes);
   await mkdir(join(root, 'results/versions'), { recursive: true });
   const table: Record<string, Record<string, string>> = {};
   for (const suite of suites) {
-    const { version, name } = suite;
+    const { kubernetes, name } = suite;
+    const version = versionOf(kubernetes);
     const log = `results/versions/${version}-${name}.log`;
     const beganMs = performance.now();
     const hasPassed = await passes(suite, join(root, log));
@@ -75,10 +80,10 @@ async function runAll(suites: readonly Suite[]): Promise<void> {
   console.table(table);
 }
 
-async function passes({ version, command: [program = '', ...args] }: Suite, log: string): Promise<boolean> {
+async function passes({ kubernetes, command: [program = '', ...args] }: Suite, log: string): Promise<boolean> {
   await using file = await open(log, 'w');
-  const standsIn = isKubernetesBefore('1.26', version) && { K8SOP_SKIP_VERSION_CHECK: 'true' };
-  const env = { ...process.env, NO_COLOR: '1', K8SOP_TEST_KUBERNETES: version, ...standsIn };
+  const standsIn = isKubernetesBefore('1.26', kubernetes) && { K8SOP_SKIP_VERSION_CHECK: 'true' };
+  const env = { ...process.env, NO_COLOR: '1', K8SOP_TEST_KUBERNETES: kubernetes, ...standsIn };
   const child = spawn(program, args, { cwd: root, env, signal, stdio: ['ignore', file.fd, file.fd] });
   const [code] = await once(child, 'exit');
   return code === 0;
