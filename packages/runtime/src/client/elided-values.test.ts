@@ -16,6 +16,29 @@ describe('validation errors of the API server', () => {
     );
   });
 
+  it.each([
+    'backups need a bucket when the storage class of the database is local-disk',
+    '"bucket" must be set, because the storage class of the database is local-disk',
+    "[a, b] and 3 other zones cannot be combined: the region's quota is too small for them",
+    'ストレージクラスがローカルの場合はバケットを指定してください'.repeat(3),
+  ])('keeps the message of a CEL rule that comes without a value: %s', (message) => {
+    const text = `[spec: Invalid value: ${message}, spec.key: Invalid value: "${'hunter2'.repeat(10)}": too long]`;
+    const expected = `[spec: Invalid value: ${message}, spec.key: Invalid value: …: too long]`;
+    expect([withElidedValues(text, false), withElidedValues(text, true)]).toEqual([expected, expected]);
+  });
+
+  it.each([
+    '"a b"',
+    '1234',
+    'true',
+    '{"a": "b c"}',
+    '["a", "ü"]',
+    'map[string]interface {}{"a":"b c"}',
+    '[]byte{0x1, 0x2}',
+  ])("elides a Secret's value %s", (value) =>
+    expect(withElidedValues(`data: Invalid value: ${value}: no`, true)).toBe('data: Invalid value: …: no'),
+  );
+
   it('keeps short values, except those of a Secret', () => {
     const text = 'spec.replicas: Invalid value: -4: must be greater than or equal to 0';
     expect(withElidedValues(text, false)).toBe(text);
