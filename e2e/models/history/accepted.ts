@@ -16,7 +16,7 @@ const accepted: Readonly<Record<string, RegExp>> = {
   'an emptied struct is removed, which means the same':
     / edit: \S+\.(affinity|podAntiAffinity|dnsConfig|lifecycle|securityContext|ordinals) is absent instead of \{("start":0)?\}$/,
   'the default settings of a rolling update mean the same as none':
-    / edit: spec\.updateStrategy\.rollingUpdate is (absent|\{"partition":0\}|\{"maxSurge":0,"maxUnavailable":1\}) instead of (absent|\{"partition":0\})$/,
+    / edit: spec\.updateStrategy\.rollingUpdate is (absent|\{("maxUnavailable":1,)?"partition":0(,"maxUnavailable":1)?\}|\{"maxSurge":0,"maxUnavailable":1\}) instead of (absent|\{("maxUnavailable":1,)?"partition":0(,"maxUnavailable":1)?\})$/,
   'the account "default" means the same as none, and removing it would restart the pods':
     / edit: \S+\.serviceAccount(Name)? is "default" instead of absent$/,
   'without onImmutable, an emptied account of a Job or a Pod looks like one that admission has filled in':

@@ -25,7 +25,7 @@ const defaults: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   '@apps.DeploymentStrategy': { rollingUpdate: {}, type: 'RollingUpdate' },
   '@apps.RollingUpdateDaemonSet': { maxSurge: 0, maxUnavailable: 1 },
   '@apps.RollingUpdateDeployment': { maxSurge: '25%', maxUnavailable: '25%' },
-  '@apps.RollingUpdateStatefulSetStrategy': { partition: 0 },
+  '@apps.RollingUpdateStatefulSetStrategy': { maxUnavailable: 1, partition: 0 },
   '@apps.StatefulSetPersistentVolumeClaimRetentionPolicy': { whenDeleted: 'Retain', whenScaled: 'Retain' },
   '@apps.StatefulSetSpec': {
     persistentVolumeClaimRetentionPolicy: {},

@@ -303,6 +303,7 @@ ClusterRoleBinding rejected /subjects/0/namespace
 ClusterRoleBinding rejected /roleRef/kind "Role"
 HorizontalPodAutoscaler rejected /spec/minReplicas 6
 HorizontalPodAutoscaler rejected /spec/minReplicas 0
+HorizontalPodAutoscaler rejected /spec/minReplicas -1
 HorizontalPodAutoscaler rejected /spec/maxReplicas
 HorizontalPodAutoscaler rejected /spec/maxReplicas 0
 HorizontalPodAutoscaler rejected /spec/scaleTargetRef

@@ -6,13 +6,19 @@ export interface RecordedState {
   readonly response: { readonly status: number; readonly body?: unknown; readonly events?: unknown };
 }
 
-/** Parses recorded JSON. The recorded cluster added OpenShift's service CA to every pod's token volume; kube-apiserver does not. */
+/**
+ * Parses recorded JSON. The recorded cluster added OpenShift's service CA to every pod's token volume; kube-apiserver does not. It ran 1.36,
+ * which gives a StatefulSet's `maxUnavailable` no default.
+ */
 export function parseRecording(text: string): unknown {
   const isUpstream = (source: { configMap?: { name?: string } }): boolean =>
     source.configMap?.name !== 'openshift-service-ca.crt';
-  return JSON.parse(text, (key, value: unknown) =>
-    key === 'sources' && Array.isArray(value) ? value.filter(isUpstream) : value,
-  );
+  return JSON.parse(text, (key, value) => {
+    if (key === 'sources' && Array.isArray(value)) return value.filter(isUpstream);
+    if (key === 'rollingUpdate' && value?.partition !== undefined) return { ...value, maxUnavailable: 1 };
+    if (key === 'f:rollingUpdate' && value?.['f:partition'] !== undefined) return { ...value, 'f:maxUnavailable': {} };
+    return value;
+  });
 }
 
 const randomParts: readonly (readonly [RegExp, string])[] = [

@@ -56,6 +56,16 @@ describe('a StatefulSet', () => {
     expect(await states()).toContain('db-0 db:1');
   });
 
+  it.each([2, '99%'])('replaces two of three pods concurrently with maxUnavailable %s', async (maxUnavailable) => {
+    const settings = { podManagementPolicy: 'Parallel', updateStrategy: { rollingUpdate: { maxUnavailable } } };
+    await create(sets, 'db', database('db:1', settings));
+    api.simulate({ image: 'db:2' }, { readyAfter: '10s' });
+    await change(`${sets}/db`, database('db:2'));
+    expect(await states()).toEqual(['db-0 db:1', 'db-1 db:2', 'db-2 db:2']);
+    await clock.advance('10s');
+    expect(await states()).toEqual(['db-0 db:2', 'db-1 db:2', 'db-2 db:2']);
+  });
+
   it('counts the partition from its start ordinal', async () => {
     const parts = { ordinals: { start: 5 }, updateStrategy: { rollingUpdate: { partition: 2 } } };
     await create(sets, 'db', database('db:1', parts));

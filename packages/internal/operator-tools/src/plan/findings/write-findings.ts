@@ -1,4 +1,5 @@
 /** Decides whether each change of a plan is as harmless as it looks: by the allow-list, the admission gates, and the real server. */
+import { readBuiltin } from '@k8sop/apiserver';
 import { isCustom } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/runtime';
@@ -166,9 +167,9 @@ function asMutated({ history, written, finding }: ChangedObject, checks: readonl
   return objectFinding(endingIn(history, result.object), written);
 }
 
-/** `history`, as if its write had the result that the real server has `returned`. */
+/** `history`, as if its write had the result that the real server has `returned`. Like the copy, it gets the embedded server's defaults. */
 function endingIn(history: ObjectHistory, returned: KubeObject): ObjectHistory {
-  const last = { ...returned, status: Object(history.last).status };
+  const last = { ...readBuiltin(returned), status: Object(history.last).status };
   const templateChanges = Number(!sameJson(podTemplateOf(history.before), podTemplateOf(last)));
   const fewestReplicas = Object(last).spec?.replicas ?? history.fewestReplicas;
   return { ...history, last, templateChanges, fewestReplicas };

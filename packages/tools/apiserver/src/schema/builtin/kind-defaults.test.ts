@@ -51,7 +51,7 @@ describe('defaults of built-in kinds', () => {
           replicas: 1,
           podManagementPolicy: 'OrderedReady',
           revisionHistoryLimit: 10,
-          updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 0 } },
+          updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 0, maxUnavailable: 1 } },
           persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
           volumeClaimTemplates: [
             {

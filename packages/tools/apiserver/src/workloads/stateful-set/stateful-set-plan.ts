@@ -1,6 +1,7 @@
 /** The next step of a StatefulSet: which pods it creates and deletes. Pure. */
 import type { V1StatefulSet } from '@k8sop/builders/k8s/apps/v1';
 import type { V1Pod } from '@k8sop/builders/k8s/core/v1';
+import { amountOf } from '../deployment/fenceposts.ts';
 import { maxPodsPerReconcile } from '../pod-control.ts';
 import { hasEnded, isAvailable, isReady } from '../pod-state.ts';
 import { ordinalOf, revisionLabel } from './stateful-pod.ts';
@@ -8,7 +9,7 @@ import { ordinalOf, revisionLabel } from './stateful-pod.ts';
 export type StatefulStep =
   { readonly type: 'create'; readonly ordinal: number } | { readonly type: 'delete'; readonly pod: V1Pod };
 
-/** One step, unless the set works on all pods in parallel. @param update The name of the newest revision. */
+/** An ordered set starts or removes one pod at a time. @param update The name of the newest revision. */
 export function planStatefulSet(
   set: V1StatefulSet,
   pods: readonly V1Pod[],
@@ -66,19 +67,26 @@ function surplusSteps(set: V1StatefulSet, pods: readonly V1Pod[], isOrdered: boo
     });
 }
 
-/** Pods of older revisions are replaced one by one, in descending ordinal order, down to the partition. */
+/**
+ * Pods of older revisions are replaced in descending ordinal order, down to the partition, within `maxUnavailable`. An old pod that is
+ * unavailable anyway is always replaced. Only a parallel set gets here with such a pod.
+ */
 function updateSteps(set: V1StatefulSet, pods: readonly V1Pod[], update: string, nowMs: number): StatefulStep[] {
   const { updateStrategy, minReadySeconds = 0 } = set.spec ?? {};
   if (updateStrategy?.type === 'OnDelete') return [];
+  const { partition = 0, maxUnavailable = 1 } = updateStrategy?.rollingUpdate ?? {};
   const { first, end } = ordinalsOf(set);
-  const lowest = first + (updateStrategy?.rollingUpdate?.partition ?? 0);
-  for (const pod of pods.toSorted((a, b) => ordinalOf(set, b) - ordinalOf(set, a))) {
-    const ordinal = ordinalOf(set, pod);
-    if (ordinal >= end) continue;
-    if (ordinal < lowest) return [];
-    const isOld = pod.metadata.labels?.[revisionLabel] !== update;
-    if (isOld && !isDeleted(pod)) return [{ type: 'delete', pod }];
-    if (isDeleted(pod) || !isAvailable(pod, minReadySeconds, nowMs)) return [];
-  }
-  return [];
+  const from = (lowest: number): V1Pod[] =>
+    pods.filter((pod) => ordinalOf(set, pod) >= lowest && ordinalOf(set, pod) < end);
+  const serves = (pod: V1Pod): boolean => !isDeleted(pod) && isAvailable(pod, minReadySeconds, nowMs);
+  const unavailable = end - first - from(first).filter(serves).length;
+  const allowed = Math.max(1, Math.floor(amountOf(maxUnavailable, end - first)));
+  const old = from(first + partition)
+    .filter((pod) => pod.metadata.labels?.[revisionLabel] !== update && !isDeleted(pod))
+    .toSorted((a, b) => ordinalOf(set, b) - ordinalOf(set, a));
+  const replaced = [
+    ...old.filter((pod) => !serves(pod)),
+    ...old.filter(serves).slice(0, Math.max(0, allowed - unavailable)),
+  ];
+  return replaced.map((pod) => ({ type: 'delete', pod }));
 }

@@ -195,7 +195,7 @@ export const autoscalerRules: RulesByKind = {
     object: withSpec(
       fields(
         {
-          minReplicas: atLeast(1),
+          minReplicas: atLeast(0),
           scaleTargetRef: (value, at) => reference(value ?? {}, at),
           metrics: each(metricSpec),
           behavior: fields({ scaleUp: scalingRules, scaleDown: scalingRules }),

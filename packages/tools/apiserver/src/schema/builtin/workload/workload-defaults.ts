@@ -33,8 +33,7 @@ function defaultStatefulSet(spec: JsonObject): JsonObject {
     const typed = fill(strategy, { type: 'RollingUpdate' });
     const isBare = typed === strategy && typed['rollingUpdate'] === undefined; // an explicit type without `rollingUpdate` gets no partition
     if (typed['type'] !== 'RollingUpdate' || isBare) return typed;
-    const { maxUnavailable: _off, ...rollingUpdate } = objectAt(typed, 'rollingUpdate'); // a feature that is off by default in 1.36
-    return { ...typed, rollingUpdate: fill(rollingUpdate, { partition: 0 }) };
+    return { ...typed, rollingUpdate: fill(objectAt(typed, 'rollingUpdate'), { partition: 0, maxUnavailable: 1 }) };
   });
   out = changeObject(out, 'persistentVolumeClaimRetentionPolicy', (policy) =>
     fill(policy, { whenDeleted: 'Retain', whenScaled: 'Retain' }),

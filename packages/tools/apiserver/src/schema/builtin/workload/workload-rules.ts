@@ -73,7 +73,14 @@ const replicaSetStatus = replicaStatus('fullyLabeledReplicas', 'readyReplicas', 
 
 // --- StatefulSet --------------------------------------------------------------------------------------------------
 
-const statefulSetSteps: Check = fields({ partition: nonNegative });
+const notZero: Check = (value, at) => {
+  if (value !== undefined && countOrPercentage(value) === 0) at.invalid(value, 'cannot be 0');
+};
+
+const statefulSetSteps: Check = fields({
+  partition: nonNegative,
+  maxUnavailable: all(countOrPercent, notZero, atMostHundredPercent),
+});
 
 /** apps/v1 StatefulSetUpdateStrategy */
 const statefulSetStrategy: Check = fields({}, (strategy, at) => {

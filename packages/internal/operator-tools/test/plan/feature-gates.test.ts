@@ -1,0 +1,56 @@
+/** Plans for fields that Kubernetes 1.37 enables by default. */
+import { Container, HorizontalPodAutoscaler, StatefulSet } from '@k8sop/builders';
+import { customResource } from '@k8sop/builders/crd';
+import { Operator } from '@k8sop/operator-core';
+import { planUpdate } from '@k8sop/operator-tools/testing';
+import type { KubeObject } from '@k8sop/runtime';
+import { Type } from 'typebox';
+import { beforeAll, expect, it } from 'vitest';
+import { testOperator } from '../test-operator.ts';
+
+const Shop = customResource({ group: 'example.com', version: 'v1', kind: 'Shop', spec: Type.Object({}) });
+const db = new StatefulSet('db', 'db').container(new Container('db', 'db:1'));
+const queue = { metric: { name: 'jobs' }, target: { type: 'AverageValue', averageValue: '5' } } as const;
+const scaler = HorizontalPodAutoscaler.for(db)
+  .maxReplicas(3)
+  .merge({ spec: { metrics: [{ type: 'External', external: queue }] } });
+
+const release = ({ maxUnavailable = '50%', minReplicas = 1 } = {}) =>
+  Operator.for(Shop)
+    .owns(StatefulSet, HorizontalPodAutoscaler)
+    .reconcile(async (ctx) => {
+      await ctx.apply(db.merge({ spec: { updateStrategy: { rollingUpdate: { maxUnavailable } } } }));
+      await ctx.apply(scaler.minReplicas(minReplicas));
+    });
+
+let current = '';
+/** The same objects on a cluster that drops `maxUnavailable`. */
+let older = '';
+
+beforeAll(async () => {
+  await using t = await testOperator(release());
+  const shop = await t.apply(Shop.manifest('main', { spec: {} }));
+  current = JSON.stringify([shop, await t.until(HorizontalPodAutoscaler, 'db'), await t.until(StatefulSet, 'db')]);
+  older = JSON.stringify(JSON.parse(current), (key, value) => (key === 'maxUnavailable' ? undefined : value));
+}, 60_000);
+
+async function changedFields(operator: ReturnType<typeof release>, cluster: string): Promise<readonly string[]> {
+  const { findings } = await planUpdate(operator, { from: JSON.parse(cluster) as KubeObject[] });
+  return findings
+    .filter(({ summary }) => !summary.includes('lacks CRD'))
+    .map(({ action, fields }) => `${action} ${fields.map(({ path }) => path)}`);
+}
+
+it("shows a change of a StatefulSet's maxUnavailable", async () => {
+  expect(await changedFields(release({ maxUnavailable: '100%' }), current)).toEqual([
+    'unknown spec.updateStrategy.rollingUpdate.maxUnavailable',
+  ]);
+});
+
+it.each(['50%', '100%'])('shows no change to %s on a cluster that drops maxUnavailable', async (maxUnavailable) => {
+  expect(await changedFields(release({ maxUnavailable }), older)).toEqual([]);
+});
+
+it('accepts an autoscaler that scales to zero', async () => {
+  expect(await changedFields(release({ minReplicas: 0 }), current)).toEqual(['unknown spec.minReplicas']);
+});
