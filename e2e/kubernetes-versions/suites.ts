@@ -25,6 +25,7 @@ const shortSet: Readonly<Record<string, Range>> = {
   'e2e/test/real-plan-children.test.ts': {},
   'e2e/test/server-dependent-writes.test.ts': {},
   'e2e/test/canonical-forms.test.ts': {},
+  'e2e/test/server-texts.test.ts': {},
   'e2e/test/unknown-fields.test.ts': {},
   'e2e/test/orphan-mark.test.ts': {},
   'e2e/test/admission.test.ts': withWebhooks,

@@ -1,11 +1,11 @@
 /** Older API servers reject an apply with less detail. Callers get the response of a current version. */
 import { groupOf } from '@k8sop/builders/internal';
 import type { ResourceKind } from '../object/resource-kind.ts';
+import { serverTexts } from './server-texts.ts';
 import { isServerStatus, type StatusCause, StatusError } from './status-error.ts';
 
 export function asCurrentRejection(error: unknown, kind: ResourceKind, subresource: string | undefined): unknown {
-  // Up to 1.31, an apply that lacks the permission to create is forbidden without a reason.
-  if (isServerStatus(error, 403) && error.message.trimEnd().endsWith(' is forbidden:')) {
+  if (isServerStatus(error, 403) && serverTexts.forbiddenWithoutReason.test(error.message)) {
     const missing = `the user cannot create resource "${kind.plural}" in API group "${groupOf(kind.apiVersion)}"`;
     return new StatusError(`${error.message.trimEnd()} ${missing}`, optionsOf(error));
   }

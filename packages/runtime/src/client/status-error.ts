@@ -1,6 +1,7 @@
 /** `StatusError`: an error response of the API server, with the server's message. */
 
 import { markErrorClass } from '../error-mark.ts';
+import { serverTexts } from './server-texts.ts';
 
 /** One reason of an error response, such as an invalid field. */
 export interface StatusCause {
@@ -66,7 +67,7 @@ export function isStatusError(error: unknown, code?: number): error is StatusErr
 
 /** Whether an admission policy or webhook has denied the request, with whichever code its author chose. */
 export function isDenied(error: unknown): error is StatusError {
-  return isStatusError(error) && /denied (the )?request\b/.test(error.message);
+  return isStatusError(error) && serverTexts.denied.test(error.message);
 }
 
 /**

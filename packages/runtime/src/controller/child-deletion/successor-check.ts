@@ -1,5 +1,6 @@
 /** Whether the API server would accept a child's successor once the child is gone. */
 import type { KubeClient } from '../../client/kube-client.ts';
+import { serverTexts } from '../../client/server-texts.ts';
 import { isServerStatus } from '../../client/status-error.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';
@@ -31,10 +32,7 @@ export async function assertAcceptedAsNew(
  * whose use equals its limit: `exceeded quota: team, requested: count/jobs.batch=1, used: count/jobs.batch=5, limited: count/jobs.batch=5`.
  */
 function isAtObjectLimit(error: unknown, { plural }: ResourceKind): boolean {
-  const onlyCount = new RegExp(
-    `exceeded quota: \\S+ requested: ((?:count/)?${plural}[\\w.-]*)=1, used: \\1=([1-9]\\w*), limited: \\1=\\2$`,
-  );
-  return isServerStatus(error, 403) && onlyCount.test(error.message);
+  return isServerStatus(error, 403) && serverTexts.objectLimit.exec(error.message)?.[2]?.startsWith(plural) === true;
 }
 
 /** The Service without the ports and addresses that its predecessor has allocated. A dry run would reject those as taken. */

@@ -1,4 +1,5 @@
 /** The errors of an apply that may not make an existing object a child, each with its ways out. Pure. */
+import { serverTexts } from '../../client/server-texts.ts';
 import { shellWord } from '@k8sop/builders/internal/syntax';
 import { isServerStatus, StatusError, type StatusErrorOptions } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';
@@ -76,10 +77,7 @@ export function notReplaced(rejection: unknown): unknown {
 
 /** Whether the admission plugin `OwnerReferencesPermissionEnforcement`, which OpenShift turns on, has forbidden a write. */
 export function isOwnerChangeForbidden(rejection: unknown): rejection is StatusError {
-  return (
-    isServerStatus(rejection, 403) &&
-    rejection.message.includes("cannot set an ownerRef on a resource you can't delete")
-  );
+  return isServerStatus(rejection, 403) && serverTexts.ownerChange.test(rejection.message);
 }
 
 /** `keeps`: whether the write was to remove the owner reference. */

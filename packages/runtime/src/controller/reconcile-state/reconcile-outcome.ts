@@ -2,6 +2,7 @@
  * The ways in which a reconcile can end. This file only classifies; `workers.ts` shows what each outcome does to the queue.
  */
 
+import { serverTexts } from '../../client/server-texts.ts';
 import { isDenied, isStatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError, type RuntimeErrorCode } from '../../errors.ts';
 import type { Action } from '../contract/action.ts';
@@ -104,7 +105,7 @@ function isOwnNamespaceTerminating(error: unknown, namespace: string | undefined
   return (
     isStatusError(error) &&
     isNamespaceTerminating(error) &&
-    error.message.includes(` in namespace ${namespace} because `)
+    serverTexts.terminatingNamespace.exec(error.message)?.[1] === namespace
   );
 }
 
@@ -116,11 +117,7 @@ export function isPermanentlyInvalid(error: unknown): boolean {
   if (error instanceof Error && 'code' in error && error.code === 'BUILDER_INVALID') return true;
   if (isDenied(error)) return false;
   if (isStatusError(error, 422)) return error.reason === 'Invalid' && (error.details.causes ?? []).length > 0;
-  // Fields that the CRD does not have. API servers report them with the codes 400 and 500.
-  return (
-    isStatusError(error) &&
-    /strict decoding error|failed to create typed patch|failed to convert new object/.test(error.message)
-  );
+  return isStatusError(error) && serverTexts.undecodable.test(error.message);
 }
 
 /** A programming error rather than an operational one. */

@@ -1,10 +1,11 @@
 /** The advice for a node that RBAC keeps from its membership ConfigMap. */
 import { isStatusError } from '@k8sop/runtime';
+import { serverTexts } from '@k8sop/runtime/internal';
 import type { RaftSettings } from '../settings/raft-settings.ts';
 
 /** The verb that RBAC has forbidden. Undefined for other errors: a quota and an admission policy also respond with 403. */
 export function forbiddenVerb(error: unknown): string | undefined {
-  return isStatusError(error, 403) ? / cannot (\w+) resource /.exec(error.message)?.[1] : undefined;
+  return isStatusError(error, 403) ? serverTexts.forbidden.exec(error.message)?.[1] : undefined;
 }
 
 /** The rules are YAML on one line, without double quotes, so that they can be copied from a JSON log into a Role. */

@@ -1,5 +1,6 @@
 /** Sends the writes that a plan predicts to the real cluster, with `dryRun=All`. This is the only code of a plan that sends writes there. */
 import { type ClusterAuth, HttpKubeClient, isStatusError, type KubeObject, type ResourceKind } from '@k8sop/runtime';
+import { serverTexts } from '@k8sop/runtime/internal';
 import type { OperatorNeeds } from './operator-needs.ts';
 
 export const writeVerbs = ['create', 'apply', 'jsonPatch', 'mergePatch', 'delete'] as const;
@@ -25,14 +26,6 @@ export type DryRun = (requests: readonly WriteRequest[]) => Promise<readonly Dry
 const concurrency = 8;
 /** Others, such as `proxy` and `exec`, ignore `dryRun`. */
 const subresources = new Set([undefined, 'status', 'scale', 'eviction']);
-/** The messages of the RBAC authorizer, of its check for escalation, and of the admission plugin `OwnerReferencesPermissionEnforcement`. */
-const byRbac = /cannot \w+ resource|attempting to grant RBAC permissions|you can't (delete|set finalizers on)/;
-/** The messages of a webhook's denial, of an admission policy's denial, and of a webhook that does not respond. */
-const byAdmission = /denied (the )?request\b|failed calling webhook/;
-/** The messages of a missing object or namespace, and of a webhook that has side effects. */
-const notCheckable = /not found|does not support dry run/;
-/** The message of a failed validation. A JSON patch also gets a 422 without it, if its `test` of the copied state fails. */
-const byValidation = /is invalid/;
 
 /**
  * Each request is sent as the service account of `workload`. If the user may not impersonate it, or it lacks a permission that only the
@@ -57,7 +50,7 @@ export function serverDryRun(auth: ClusterAuth, workload: OperatorNeeds['workloa
       } catch (error) {
         signal.throwIfAborted();
         const reason = (error as Error).message;
-        if (client === operator && isStatusError(error, 403) && byRbac.test(reason)) return send(user, request);
+        if (client === operator && isStatusError(error, 403) && isByRbac(reason)) return send(user, request);
         return { outcome: isDenial(error, request) ? 'denied' : 'unchecked', reason };
       }
     };
@@ -73,10 +66,17 @@ export function serverDryRun(auth: ClusterAuth, workload: OperatorNeeds['workloa
 
 /** False if the object has changed since it was copied, or if the request needs an object that an earlier write would create. */
 function isDenial(error: unknown, { verb }: WriteRequest): boolean {
-  if (!isStatusError(error) || notCheckable.test(error.message)) return false;
-  if (byAdmission.test(error.message)) return true;
-  if (error.code === 403) return !byRbac.test(error.message);
-  return (error.code === 400 || error.code === 422) && (verb !== 'jsonPatch' || byValidation.test(error.message));
+  const { notFound, noDryRun, denied, webhookFailed, invalid } = serverTexts;
+  if (!isStatusError(error) || notFound.test(error.message) || noDryRun.test(error.message)) return false;
+  if (denied.test(error.message) || webhookFailed.test(error.message)) return true;
+  if (error.code === 403) return !isByRbac(error.message);
+  // A JSON patch also gets a 422 if its `test` of the copied state fails.
+  return (error.code === 400 || error.code === 422) && (verb !== 'jsonPatch' || invalid.test(error.message));
+}
+
+function isByRbac(message: string): boolean {
+  const { forbidden, escalation, ownerChange, blockedOwnerDeletion } = serverTexts;
+  return [forbidden, escalation, ownerChange, blockedOwnerDeletion].some((text) => text.test(message));
 }
 
 function impersonating(auth: ClusterAuth, user: string): ClusterAuth {

@@ -3,6 +3,7 @@ import { shellWord } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/builders';
 import { type Kind, kindOf } from '@k8sop/builders/kinds';
 import { type Clock, type HttpKubeClient, isRuntimeError, isStatusError, RuntimeError, sleep } from '@k8sop/runtime';
+import { serverTexts } from '@k8sop/runtime/internal';
 import { CommandError } from '../command-error.ts';
 import { messageOf } from '../command.ts';
 import { printable } from '../terminal.ts';
@@ -141,7 +142,7 @@ export class Cluster {
 function isOutage(error: unknown): boolean {
   if (!isStatusError(error))
     return isRuntimeError(error, 'API_UNREACHABLE') || isRuntimeError(error, 'WRITE_OUTCOME_UNKNOWN');
-  const isOfStorage = /etcd|rpc error|deadline exceeded|connection re|shutting down/.test(error.message);
+  const isOfStorage = serverTexts.storageOutage.test(error.message);
   return (
     (error.code > 500 || error.code === 429 || (error.code === 500 && isOfStorage)) && !/webhook/i.test(error.message)
   );
