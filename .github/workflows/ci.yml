@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -30,6 +31,8 @@ jobs:
           fetch-depth: 0 # tests of upgrades run earlier releases from the history
           persist-credentials: false
       - uses: ./.github/actions/set-up
+        with:
+          cache: ${{ matrix.tier == 'test:e2e' && 'programs' || 'packages' }}
       - name: Allow the namespaces in which tests run control planes and small disks
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: sh .ci/run ${{ matrix.tier }}
@@ -41,7 +44,5 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 24
+      - uses: ./.github/actions/set-up
       - run: npm run docs

@@ -1,5 +1,9 @@
 name: Set up
-description: Node, and the micromamba with which the tests install a control plane
+description: Node, the micromamba with which the tests install a control plane, and the downloads of earlier runs
+inputs:
+  cache:
+    description: Jobs that download the same programs share a cache of this name
+    default: packages
 runs:
   using: composite
   steps:
@@ -9,3 +13,11 @@ runs:
     - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
+    - uses: actions/cache@v5
+      with:
+        path: |
+          ~/.npm
+          ~/.local/share/pnpm/store
+          ~/micromamba/pkgs
+        key: downloads-${{ inputs.cache }}-${{ hashFiles('pnpm-lock.yaml', 'e2e/harness/kubernetes-*.ts') }}
+        restore-keys: downloads-${{ inputs.cache }}-
