@@ -3,7 +3,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const mentions = ['README.md', 'docs/**/*.md', 'packages/{*,internal/*,tools/*}/README.md'];
-const versionInFileName = /(?<=k8sop[-a-z]*-)\d+\.\d+\.\d+(?=\.tgz)/g;
+const versionInFileName = /(?<=k8sop[-a-z]*-)\d+\.\d+\.\d+(?:-[a-z]+\.\d+)?(?=\.tgz)/g;
 
 /** The files that name a packed file of another version than `wanted`. */
 export function filesWithOtherVersion(root: string, wanted: string): string[] {

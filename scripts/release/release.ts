@@ -1,10 +1,10 @@
 /**
- * Everything that publishing takes. Without `--publish` it is a dry run, which writes to no registry and creates no tag.
+ * Everything that publishing takes. Without `--publish` it is a dry run, which writes to no registry.
  *
  *     npm run release -- --version 1.2.3    after `changeset version`: renames the packed files in the manual, and updates the lockfile
  *     npm run release                       checks the tree, lists outdated bundled libraries, runs the tests, packs every
  *                                           package, and tries npm publish on each
- *     npm run release -- --publish          the same, but publishes, and tags the commit
+ *     npm run release -- --publish          the same, but publishes the tagged commit; the workflow `publish.yml` runs this
  *     npm run release -- --skip-tests       for a commit that CI has passed
  */
 import { spawnSync } from 'node:child_process';
@@ -16,8 +16,11 @@ import { buildPackages, publishedPackages, root, runQuietly } from '../packages.
 import { packPackage } from './pack-package.ts';
 import { outdatedLibraries } from './outdated-libraries.ts';
 import { filesWithOtherVersion, renamePackedFiles } from './packed-file-names.ts';
+import { publish, publishArguments } from './publish.ts';
 
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+const tag = `v${version}`;
+const tagCommand = `git tag --annotate ${tag} --message 'k8sop ${version}'`;
 
 try {
   const { values } = parseArgs({
@@ -39,7 +42,7 @@ function finishVersion(wanted: string): void {
 }
 
 async function release(isReal: boolean, skipsTests: boolean): Promise<void> {
-  assertReleasable();
+  assertReleasable(isReal);
   await listOutdatedLibraries();
   if (!skipsTests)
     for (const tier of ['test', 'test:integration', 'test:e2e', 'test:release', 'test:cluster'])
@@ -48,28 +51,17 @@ async function release(isReal: boolean, skipsTests: boolean): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'k8sop-release-'));
   try {
     // Packs all before it publishes any, so that a failed build publishes nothing.
-    const files = publishedPackages().map((one) => ({ id: `${one.name}@${version}`, file: packPackage(one, folder) }));
-    for (const { id, file } of files) {
-      const publish = ['publish', file, '--access=public', '--loglevel=error'];
-      if (!isReal) {
-        runQuietly(root, 'npm', ...publish, '--dry-run', '--offline');
-        console.log(`would publish ${id}`);
-      } else if (isPublished(id))
-        console.log(`${id} is already published`); // by an interrupted release
-      else runVisibly('npm', ...publish); // may ask for a one-time password
-    }
+    const files = publishedPackages().map((one) => ({ ...one, file: packPackage(one, folder) }));
+    for (const packed of files) runQuietly(root, 'npm', ...publishArguments(packed), '--dry-run', '--offline');
+    if (isReal) await publish(files);
+    else for (const { name } of files) console.log(`would publish ${name}@${version}`);
   } finally {
     rmSync(folder, { recursive: true });
   }
-  if (isReal) runQuietly(root, 'git', 'tag', '--annotate', `v${version}`, '--message', `k8sop ${version}`);
-  console.log(
-    isReal
-      ? `Published. Now run: git push origin v${version}`
-      : `would tag v${version}\nThis was a dry run; --publish publishes.`,
-  );
+  console.log(isReal ? 'Published.' : `This was a dry run. To publish, run: ${tagCommand} && git push origin ${tag}`);
 }
 
-function assertReleasable(): void {
+function assertReleasable(isReal: boolean): void {
   const git = (...args: string[]): string => runQuietly(root, 'git', ...args);
   const problems = [
     ...filesWithOtherVersion(root, version).map(
@@ -83,8 +75,10 @@ function assertReleasable(): void {
     problems.push(`CHANGELOG.md has no section "## ${version}"`);
   }
   if (git('status', '--porcelain') !== '') problems.push('the working tree has uncommitted changes');
-  if (git('tag', '--list', `v${version}`) !== '')
-    problems.push(`the tag v${version} exists; set a new version with pnpm changeset version`);
+  const isTagged = git('tag', '--list', tag, '--points-at', 'HEAD') !== '';
+  if (!isTagged && git('tag', '--list', tag) !== '')
+    problems.push(`the tag ${tag} is on another commit; set a new version with pnpm changeset version`);
+  else if (isReal && !isTagged) problems.push(`this commit lacks the tag of its version; run ${tagCommand}`);
   if (problems.length > 0) throw new Error(problems.join('\n  '));
 }
 
@@ -92,11 +86,6 @@ async function listOutdatedLibraries(): Promise<void> {
   runQuietly(root, process.execPath, 'packages/tools/k8sop/build.ts');
   const { components } = JSON.parse(readFileSync(join(root, 'dist/bundled.cdx.json'), 'utf8'));
   for (const line of await outdatedLibraries(components)) console.log(line);
-}
-
-function isPublished(id: string): boolean {
-  const { status, stdout } = spawnSync('npm', ['view', id, 'version'], { encoding: 'utf8' });
-  return status === 0 && stdout.trim() !== '';
 }
 
 function runVisibly(program: string, ...args: string[]): void {
