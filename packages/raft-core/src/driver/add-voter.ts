@@ -55,7 +55,8 @@ function memberAtLeader({ role, leaderId, configuration }: RaftStatus, id: NodeI
   if (role !== 'leader') throw new RaftError('RAFT_NOT_LEADER', 'only the leader adds a voter', { leaderId });
   const member = [...configuration.voters, ...configuration.learners].find((one) => one.id === id);
   if (member !== undefined) return member;
-  throw new RaftError('RAFT_CHANGE_REFUSED', `${name} is not a member; call enter() on it first`);
+  const fix = 'start it on an empty directory, also if it was a member before, and call enter() there';
+  throw new RaftError('RAFT_CHANGE_REFUSED', `${name} is not a member; ${fix}`);
 }
 
 /** Returns the reason of a rejection that is worth a retry. */

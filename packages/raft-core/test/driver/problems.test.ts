@@ -104,6 +104,7 @@ it('errors name each node by nodeName', async () => {
   await expect(proposal).rejects.toThrow(`pod-${follower - 1} does not lead term ${term}: pod-${id - 1} leads`);
   const removal = leader.changeConfiguration({ transition: 'auto', steps: [{ type: 'remove', id: 9 }] });
   await expect(removal).rejects.toThrow('pod-8 is not a member');
+  await expect(leader.addVoter(9)).rejects.toThrow('pod-8 is not a member; start it on an empty directory');
   expect(() => leader.transferLeadership(9)).toThrow('pod-8 is not a member');
 });
 
