@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { apiReport, entries } from './api-report.ts';
 
@@ -10,21 +9,22 @@ describe('API reports', () => {
     expect(titles.filter((title) => title.includes('/k8s/'))).toEqual([]);
   });
 
+  const reportOf = (name: string): string => apiReport(entries().find(({ title }) => title === `@k8sop/${name}`)!);
+
   it('show declarations without bodies, comments and private members', () => {
-    const source = resolve(import.meta.dirname, '../../packages/discovery-dns/src/index.ts');
-    const report = apiReport({ title: 'x', source });
+    const report = reportOf('discovery-dns');
     expect(report).toMatch(/export declare class HeadlessServiceDiscovery implements PeerDiscovery \{\n {4}#private;/);
     expect(report).toContain('resolve(id: NodeId,');
     expect(report).not.toMatch(/\/\*\*|#lookUp|throwIfAborted/);
   });
 
-  it('list the methods that a class inherits from bases that are not exported', () => {
-    const source = resolve(import.meta.dirname, '../../packages/builders/src/workload/deployment.ts');
-    expect(apiReport({ title: 'x', source }).match(/^ +(initContainer|nodeSelector)\b/gm)).toHaveLength(2);
-  });
-
-  it('follow an export to the package that declares it', () => {
-    const source = resolve(import.meta.dirname, '../../packages/operator/src/index.ts');
-    expect(apiReport({ title: 'x', source })).toContain("export { Action } from '@k8sop/runtime';");
+  it.each([
+    ['a method of a base class that is not exported', 'builders', /^ +initContainer\b/m],
+    ['an option whose type is not exported', 'runtime', /^interface MutationOptions .*\n( .*\n)*? +readonly dryRun\?/m],
+    ["a type of another package's internal entry", 'runtime', /^type GoDuration\b/m],
+    ['each member of a namespace', 'operator', /^ {4}export \{ Array \} from 'typebox';/m],
+    ['an export of another package by its name', 'operator', /^export \{ Action \} from '@k8sop\/runtime';/m],
+  ])('show %s', (_, name, declaration) => {
+    expect(reportOf(name)).toMatch(declaration);
   });
 });

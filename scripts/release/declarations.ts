@@ -58,7 +58,7 @@ function declarationOf(source: string): string {
   const { outputText, diagnostics = [] } = ts.transpileDeclaration(readFileSync(source, 'utf8'), {
     fileName: source,
     reportDiagnostics: true,
-    compilerOptions: { target: ts.ScriptTarget.ES2023, isolatedDeclarations: true },
+    compilerOptions: { target: ts.ScriptTarget.ES2023, isolatedDeclarations: true, stripInternal: true },
   });
   const [problem] = diagnostics;
   if (problem !== undefined)
