@@ -1,15 +1,15 @@
-/** The manifests that `docs/how-to/run-raft.md` gives to users who write their own. */
+/** Raft runs on manifests that a user has written by hand. */
 import assert from 'node:assert/strict';
-import { manifestsOf } from '../../harness/procedure.ts';
+import { readFileSync } from 'node:fs';
 import { firstRollout } from '../database.ts';
 import { type Install, withLowCpuRequest } from '../install.ts';
 import { membership, votersRecorded } from '../raft.ts';
 import type { Scenario } from '../scenario.ts';
 import { Traffic } from '../traffic.ts';
 
-/** The page's YAML, with this install's names, kinds, image and variables. */
-function manifestsOfPage({ name, env, build }: Install): string {
-  const code = manifestsOf('how-to/run-raft.md', 'kind: StatefulSet');
+/** `own-manifests.yaml`, with this install's names, kinds, image and variables. */
+function ownManifests({ name, env, build }: Install): string {
+  const code = readFileSync(new URL('own-manifests.yaml', import.meta.url), 'utf8');
   const variables = Object.entries(env).map(([key, value]) => `\n            - { name: ${key}, value: '${value}' }`);
   return withLowCpuRequest(code)
     .replaceAll('my-operator', name)
@@ -32,7 +32,7 @@ export const scenarios: readonly Scenario[] = [
       await cluster.addVolumes(name, 3);
       const printCrd = ['node_modules/.bin/k8sop-manifests', 'src/operators/database.ts', '--only', 'definitions'];
       await cluster.apply(await cluster.run(printCrd, { cwd: install.build.project, env: install.env }));
-      const input = manifestsOfPage(install);
+      const input = ownManifests(install);
       await cluster.run(['kubectl', 'apply', '--server-side', '--namespace', name, '-f', '-'], { input });
       await firstRollout(install);
       const before = await votersRecorded(install, 3);

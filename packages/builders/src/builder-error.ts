@@ -26,7 +26,7 @@ export type ProblemCode =
   | 'CONFIG_KEY' // not a legal key of a ConfigMap or Secret
   | 'SIZE' // larger than the API accepts
   | 'PATCH' // JSON patch that does not apply
-  | 'UNKNOWN_FIELD' // field the API does not have; only ./schema looks for these
+  | 'UNKNOWN_FIELD' // field the API does not have; a builder keeps such a field, and only commands report it
   | `CRD_${string}`; // a problem in a CRD; see the CRD codes
 
 /** One validation problem. */
