@@ -13,8 +13,8 @@ export const rejections = {
   '`apply` of an object that exists without an owner': /^ADOPTION_REJECTED/,
   "`apply` of another owner's child": /^OWNER_TAKEN/,
   '`apply` of a Secret without a key that this reconcile has applied': /^OPTION_INVALID.* is applied again without/,
-  '`apply` of a Secret without `data`': /^OPTION_INVALID.* has no data in its manifest/,
-  '`delete` of an object that is not a child': /^OPTION_INVALID.* is not a child/,
+  '`apply` of a Secret without `data`': /^STATE_CONFLICT.* has no data in its manifest/,
+  '`delete` of an object that is not a child': /^NOT_A_CHILD/,
 } as const;
 
 /** `invalid`: the API server rejects the plain request too. */

@@ -15,7 +15,7 @@ export interface LocalProcess {
 
 const listLimitMs = 5_000;
 
-/** A list that fails, as for a user without that permission, stops nothing. @throws RuntimeError `OPTION_INVALID` */
+/** A list that fails, as for a user without that permission, stops nothing. @throws RuntimeError `STATE_CONFLICT` */
 export async function assertNotDeployed(
   { name, lease }: LocalProcess,
   client: KubeClient,
@@ -40,7 +40,7 @@ export async function assertNotDeployed(
       `kubectl scale ${kind.toLowerCase()} ${metadata.name} --namespace ${metadata.namespace} --replicas 0`,
   );
   throw new RuntimeError(
-    'OPTION_INVALID',
+    'STATE_CONFLICT',
     `${name} runs in this cluster, and both would reconcile the same objects. To try the code without a cluster, use k8sop dev; otherwise stop the pods first: ${commands.join('; ')}`,
   );
 }

@@ -154,7 +154,7 @@ export class Manager {
 
   /**
    * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves.
-   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; a failing reconcile never stops the manager.
+   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`, `STATE_CONFLICT`; a failing reconcile never stops the manager.
    */
   async run(options: RunOptions = {}): Promise<void> {
     const settings = { ...this.#settings, deployedAs: this.#settings.name };

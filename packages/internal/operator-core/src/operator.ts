@@ -863,7 +863,7 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    *
    * Outside a pod, it changes the cluster of your current kubeconfig. If the operator is also deployed there, and both would reconcile
    * all objects, it throws. If the deployed pods hold the Lease that this process uses, it waits as a standby instead.
-   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`
+   * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`, `STATE_CONFLICT`
    *
    * @example
    * await Operator.for(WebApp).reconcile(reconcile).run();

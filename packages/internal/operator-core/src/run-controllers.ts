@@ -65,7 +65,7 @@ interface RunSettings extends ManagerSettings {
 
 /**
  * Runs until SIGTERM, SIGINT or `signal`, then drains and resolves. Controllers use `clock`; requests use the system clock.
- * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`; errors of single objects never end it.
+ * @throws RuntimeError `KUBECONFIG_INVALID`, `OPTION_INVALID`, `STATE_CONFLICT`; errors of single objects never end it.
  */
 export async function runControllers(
   controllers: readonly ManagedController[],

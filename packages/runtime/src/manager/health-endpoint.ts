@@ -54,7 +54,7 @@ const maxConnections = 100; // the kubelet and a few scrapers need a handful
 
 /**
  * Serves requests until closed.
- * @throws RuntimeError `OPTION_INVALID` when the port cannot be opened; `cause` is Node's error.
+ * @throws RuntimeError `STATE_CONFLICT` when the port cannot be opened; `cause` is Node's error.
  */
 export async function startHealthEndpoint(options: HealthEndpointOptions): Promise<HealthEndpoint> {
   // By default, Node checks for timed-out connections every 30 s.
@@ -97,7 +97,7 @@ function listen(server: Server, { port, host }: HealthEndpointOptions): Promise<
   return new Promise((resolve, reject) => {
     const onError = (cause: NodeJS.ErrnoException): void => {
       const message = `probe port ${port} cannot be opened (${cause.code ?? cause.message}); set K8SOP_PROBE_PORT or .probes({ port }) to another port, or to 0 for any free port`;
-      reject(new RuntimeError('OPTION_INVALID', message, { cause }));
+      reject(new RuntimeError('STATE_CONFLICT', message, { cause }));
     };
     server.once('error', onError);
     server.listen({ port, ...(host === undefined ? {} : { host }) }, () => {

@@ -20,7 +20,7 @@ const lingerMs = 5_000;
 /** How long an admission request waits for the labels of its namespace. */
 const readLimitMs = 2_000;
 
-/** Resolves once the port is open. `stopping` aborts on SIGTERM. @throws RuntimeError `OPTION_INVALID` */
+/** Resolves once the port is open. `stopping` aborts on SIGTERM. @throws RuntimeError `OPTION_INVALID`, `STATE_CONFLICT` */
 export async function serveWebhooksInCluster(
   specs: readonly WebhookSpec[],
   { name, namespace, address, hasExternalCertificates, lingers }: WebhookEnvironment,

@@ -56,11 +56,11 @@ export class WebhookListener implements AsyncDisposable {
     });
   }
 
-  /** Resolves with the port. Handshakes fail until `present` is called. @throws RuntimeError `OPTION_INVALID` */
+  /** Resolves with the port. Handshakes fail until `present` is called. @throws RuntimeError `STATE_CONFLICT` */
   async listen(address: ListenerAddress): Promise<number> {
     await once(this.#server.listen(address), 'listening').catch((error: unknown) => {
       const message = `cannot listen for webhooks on port ${address.port}; free it, or set K8SOP_WEBHOOK_ADDRESS`;
-      throw new RuntimeError('OPTION_INVALID', message, { cause: error });
+      throw new RuntimeError('STATE_CONFLICT', message, { cause: error });
     });
     return (this.#server.address() as AddressInfo).port;
   }

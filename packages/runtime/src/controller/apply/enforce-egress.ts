@@ -18,7 +18,7 @@ interface AppliedPolicy {
   readonly stored: KubeObject;
 }
 
-/** The patched policy, or nothing if `stored` needs no patch. @throws RuntimeError `OPTION_INVALID` if someone has chosen the stored types */
+/** The patched policy, or nothing if `stored` needs no patch. @throws RuntimeError `STATE_CONFLICT` if someone has chosen the stored types */
 export function enforceEgress(
   writer: Pick<ConsistentWriter, 'jsonPatch'>,
   { kind, desired, stored }: AppliedPolicy,
@@ -44,5 +44,5 @@ function assertTypesAreDerived(policy: KubeObject): void {
   if (setter === undefined) return;
   const problem = `the egress rules of NetworkPolicy ${keyTextOf(policy)} have no effect, because ${setter.manager} has set spec.policyTypes without Egress`;
   const fix = "set policyTypes: ['Ingress', 'Egress'] in the manifest, or remove the rules";
-  throw new RuntimeError('OPTION_INVALID', `ctx.apply(): ${problem}; ${fix}`);
+  throw new RuntimeError('STATE_CONFLICT', `ctx.apply(): ${problem}; ${fix}`);
 }

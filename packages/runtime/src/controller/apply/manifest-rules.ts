@@ -16,7 +16,7 @@
  */
 import { assertKeysHaveValues, assertNoEmptyNames, assertNoSpreadIn } from '@k8sop/builders/internal';
 import type { SharedInformers } from '../../cache/shared-informers.ts';
-import { RuntimeError } from '../../errors.ts';
+import { RuntimeError, type RuntimeErrorCode } from '../../errors.ts';
 import { assertFieldsAwaited } from '../../object/assert-awaited.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../../object/object-key.ts';
@@ -158,14 +158,14 @@ function assertKeepsNoGrant({ desired, role }: PlacedManifest, { spec }: RuleSco
 
 function assertNoSharedName(manifest: PlacedManifest, scope: RuleScope): void {
   const problem = isKnownAbsent(manifest, scope) ? scope.names.problemWith(manifest.desired) : undefined;
-  if (problem !== undefined) reject(problem);
+  if (problem !== undefined) reject(problem, 'STATE_CONFLICT');
 }
 
 function assertNoCronJobName(manifest: PlacedManifest, scope: RuleScope): void {
   const { desired, role } = manifest;
   if (role !== 'child' && desired.kind !== 'CronJob') return;
   const problem = cronJobNameProblem(scope.informers, scope.owner, desired);
-  if (problem !== undefined && isKnownAbsent(manifest, scope)) reject(problem);
+  if (problem !== undefined && isKnownAbsent(manifest, scope)) reject(problem, 'STATE_CONFLICT');
 }
 
 function assertKeepsSecretKeys({ desired }: PlacedManifest, { secretKeys }: RuleScope): void {
@@ -209,6 +209,6 @@ function isKnownAbsent({ kind, desired }: PlacedManifest, { informers }: RuleSco
   return informer?.hasSynced === true && informer.get(key) === undefined;
 }
 
-function reject(message: string): never {
-  throw new RuntimeError('OPTION_INVALID', `ctx.apply(): ${message}`);
+function reject(message: string, code: RuntimeErrorCode = 'OPTION_INVALID'): never {
+  throw new RuntimeError(code, `ctx.apply(): ${message}`);
 }

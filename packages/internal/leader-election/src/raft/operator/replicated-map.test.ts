@@ -93,7 +93,7 @@ describe('the replicated state of an operator', () => {
     const map = openMap(10);
     await map.put('a', bytes('12345'), { signal });
     await expect(map.put('b', bytes('12345'), { signal })).rejects.toMatchObject({
-      code: 'REPLICATION_UNAVAILABLE',
+      code: 'REPLICATION_FULL',
       message: 'replicated key "b": the replicated state is full; delete keys first',
     });
     await map.cas('a', bytes('12345'), undefined, { signal });

@@ -31,7 +31,7 @@ export class ReplicatedMap implements ReplicatedState {
     if (listing === 'tooLarge') {
       const limit = `${maxListedEntries} entries or ${maxListedBytes / 2 ** 20} MiB`;
       throw new RuntimeError(
-        'OPTION_INVALID',
+        'STATE_CONFLICT',
         `replicated prefix ${JSON.stringify(prefix)}: the list exceeds ${limit}; list longer prefixes, one at a time`,
       );
     }
@@ -65,7 +65,7 @@ export class ReplicatedMap implements ReplicatedState {
     const [result = kvResult.malformed] = await this.#waitFor(() => this.#propose(command.key, encoded), signal);
     if (result === kvResult.full) {
       throw new RuntimeError(
-        'REPLICATION_UNAVAILABLE',
+        'REPLICATION_FULL',
         `replicated key ${JSON.stringify(command.key)}: the replicated state is full; delete keys first`,
       );
     }
