@@ -7,6 +7,7 @@ import { isDenied, isStatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError, type RuntimeErrorCode } from '../../errors.ts';
 import type { Action } from '../contract/action.ts';
 import { RequeueError, TerminalError } from '../contract/author-errors.ts';
+import { failuresIn } from './apply-all-error.ts';
 
 const interruptions: ReadonlySet<RuntimeErrorCode> = new Set(['LEADERSHIP_LOST', 'SHUTTING_DOWN', 'OBJECT_DELETED']);
 
@@ -86,8 +87,11 @@ export function outcomeOfError(error: Error, namespace: string | undefined): Fai
   if (error instanceof TerminalError) return { type: 'terminal', error };
   if (error instanceof RequeueError) return { type: 'requeueError', error };
   if (isRuntimeError(error) && interruptions.has(error.code)) return { type: 'interrupted', error };
-  if (isOwnNamespaceTerminating(error, namespace)) return { type: 'namespaceTerminating', error };
-  return { type: isPermanentlyInvalid(error) ? 'invalid' : 'failed', error };
+  // One failure that a retry can end is enough to retry them all.
+  const failures = failuresIn(error);
+  if (failures.every((one) => isOwnNamespaceTerminating(one, namespace)))
+    return { type: 'namespaceTerminating', error };
+  return { type: failures.every(isPermanentlyInvalid) ? 'invalid' : 'failed', error };
 }
 
 /** A namespace is being deleted: nothing can be created in it any more. */
