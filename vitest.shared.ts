@@ -1,4 +1,5 @@
 /** What the root's Vitest configuration shares with those of the packages. */
+import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import type { ViteUserConfig } from 'vitest/config';
 
@@ -10,7 +11,7 @@ export const fromSources = { resolve: { conditions }, ssr: { resolve: { conditio
 export const testOptions = {
   env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/compile') }, // for programs run from source
   setupFiles: ['seed-properties', 'restore-globals'].map((name) => join(import.meta.dirname, `scripts/${name}.ts`)),
-  maxWorkers: 3, // on two cores: tests mostly wait for sockets and processes
+  maxWorkers: Math.ceil(availableParallelism() * 1.5), // tests also wait for sockets and processes
   testTimeout: 60_000, // ends what hangs; a slow machine is not a failure
   hookTimeout: 60_000,
   expect: { poll: { timeout: 30_000 } },
