@@ -26,12 +26,17 @@ kind: Role
 metadata: { name: my-operator }
 rules:
   # The membership ConfigMap: without it, no leader is elected. RBAC cannot limit its creation to one name.
-  - { apiGroups: [''], resources: [configmaps], verbs: [create] }
-  - { apiGroups: [''], resources: [configmaps], resourceNames: [raft-my-operator], verbs: [get, patch] }
+  - { apiGroups: [""], resources: [configmaps], verbs: [create] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [raft-my-operator], verbs: [get, patch] }
   # Readiness and the removal of members depend on the number of replicas.
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: [my-operator], verbs: [get] }
   # The replicas issue and renew their certificates in this Secret.
-  - { apiGroups: [''], resources: [secrets], resourceNames: [my-operator-tls], verbs: [get, list, watch, create, patch] }
+  - {
+      apiGroups: [""],
+      resources: [secrets],
+      resourceNames: [my-operator-tls],
+      verbs: [get, list, watch, create, patch],
+    }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -82,7 +87,7 @@ spec:
             - { name: K8SOP_RAFT_TLS_SECRET, value: my-operator-tls }
             - { name: K8SOP_RAFT_TLS_DIR, value: /tls }
             # Slow DNS lookups must not occupy the threads that fsyncs need.
-            - { name: UV_THREADPOOL_SIZE, value: '16' }
+            - { name: UV_THREADPOOL_SIZE, value: "16" }
           # A rolling update waits until the new pod has caught up. A period above one second
           # needs a minReadySeconds of more than three periods, or an update can take down the majority.
           readinessProbe:

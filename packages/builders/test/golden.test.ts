@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import { describe, expect, it } from 'vitest';
 import * as builders from '@k8sop/builders';
-import { toYaml } from '@k8sop/builders';
+import { toYaml } from '../src/render/yaml.ts';
 import { goldenPrograms } from './golden-programs.ts';
 
 const kinds = Object.values(builders).flatMap((value) => {

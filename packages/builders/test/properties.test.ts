@@ -1,5 +1,6 @@
 /** Properties that hold for any input. fast-check prints the failing case and its seed. */
-import { Container, Deployment, quantity, Secret, Selector, toYaml } from '@k8sop/builders';
+import { Container, Deployment, quantity, Secret, Selector } from '@k8sop/builders';
+import { toYaml } from '../src/render/yaml.ts';
 import type { V1Deployment } from '@k8sop/builders/k8s/apps/v1';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -4,6 +4,6 @@ import { packageBuild } from '../../../scripts/release/package-build.ts';
 export default defineConfig(
   packageBuild({
     folder: import.meta.dirname,
-    entry: { index: 'src/index.ts', 'bin/k8sop-apiserver': 'src/bin/k8sop-apiserver.ts' },
+    entry: { index: 'src/index.ts', internal: 'src/internal.ts', 'bin/k8sop-apiserver': 'src/bin/k8sop-apiserver.ts' },
   }),
 );

@@ -32,7 +32,6 @@ export type { VersionContent, VersionConversion } from './version-conversion.ts'
 // For tools that work on any CRD
 export { checkCrd } from './check/check-crd.ts';
 export type { CrdProblemCode } from './crd-problem.ts';
-export { crdWarnings } from './check/crd-warnings.ts';
 export type {
   ConversionOptions,
   CrdVersion,
@@ -47,5 +46,3 @@ export type {
   ValidationRule,
   ValueValidation,
 } from './schema/structural-schema.ts';
-export { statusRemainderField } from './version-conversion.ts';
-export { defaultValue, pruneValue, valueProblem } from './schema/structural-value.ts';

@@ -5,16 +5,10 @@
  * The text of all definitions is some 90 KB and parsed on first use. The embedded API server reads the same text.
  */
 export { applyJsonPatch, type PatchOperation } from '../edit/json-patch.ts';
-export type { JsonValue, MergeNode } from '../edit/merge-node.ts';
-export {
-  type MergeManner,
-  strategicMerge,
-  type StrategicMergeProblem,
-  type StrategicMergeResult,
-} from '../edit/strategic-merge.ts';
+export { strategicMerge } from '../edit/strategic-merge.ts';
 export { definitionsText, kubernetesMinor } from '../gen/definitions.ts';
 export { closest } from './closest.ts';
-export { type Definition, type FieldDefinition, type FindDefinition, typeOfKind } from './definitions.ts';
+export { typeOfKind } from './definitions.ts';
 export { fieldType, podSpecPath } from './field-type.ts';
 export { anyDefinitionOf } from './further-definitions.ts';
 export { unknownFields } from './unknown-fields.ts';

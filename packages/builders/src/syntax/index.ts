@@ -2,7 +2,7 @@
  * Entry `@k8sop/builders/internal/syntax`: parsers and comparisons for the small languages of the Kubernetes API. The builders, the
  * runtime and the embedded API server share them. Each decides for itself which field must satisfy which rule.
  */
-export { type CronField, type CronFields, type CronProblem, type CronSchedule, parseCron } from './cron.ts';
+export { type CronFields, parseCron } from './cron.ts';
 export { type GoDuration, parseGoDuration } from './go-duration.ts';
 export { type Cidr, containsCidr, type IpAddress, maskCidr, parseCidr, parseIp } from './ip-address.ts';
 export {

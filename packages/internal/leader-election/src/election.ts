@@ -56,19 +56,22 @@ export type ElectionNeeds =
       readonly certificates?: CertificateSource | undefined;
     };
 
-/** A way to elect a leader. Nothing starts before `open`. */
+/** A way to elect a leader: a `LeaseElection` or a `RaftConfig`. */
 export interface Election {
+  /** Keeps any other value from passing for an election. */
+  readonly '~election': true;
   /** Distinguishes this election from others in metrics. */
   readonly name?: string;
-  /** For `manifests()` of the operator; without it, the manifests provide nothing for the election. */
+  /** For `manifests()` of the operator; without it, the manifests provide nothing for the election. @internal */
   readonly needs?: () => ElectionNeeds;
+  /** Nothing starts before this call. @internal */
   open(ports: ElectionPorts): Promise<OpenElection>;
 }
 
 /** `by` as an election; the caller opens and closes a ready-made gate. */
 export function asElection(by: Election | LeadershipGate): Election {
   if (!('observe' in by)) return by;
-  return { open: async () => ({ gate: by, [Symbol.asyncDispose]: async () => {} }) };
+  return { '~election': true, open: async () => ({ gate: by, [Symbol.asyncDispose]: async () => {} }) };
 }
 
 /** What the manifests of an operator with this election provide; undefined for nothing. */

@@ -40,7 +40,10 @@ export class Manager {
   readonly #settings: ManagerSettings;
   readonly #controllers: readonly ManagedController[];
 
-  /** Describes a manager. `controllers` is for the class itself. */
+  /** Describes a manager. */
+  constructor(settings: ManagerSettings);
+  /** @internal */
+  constructor(settings: ManagerSettings, controllers: readonly ManagedController[]);
   constructor(settings: ManagerSettings, controllers: readonly ManagedController[] = []) {
     assertRecentNode();
     this.#settings = settings;

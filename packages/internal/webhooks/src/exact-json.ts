@@ -2,7 +2,7 @@
  * Carries integers above 2^53 through JavaScript numbers digit for digit. While the value is parsed, each such integer is represented by
  * a nearby double that no other integer of the same JSON has. `withDigits` replaces the digits of that double by the original ones.
  */
-import { statusRemainderField } from '@k8sop/builders/crd';
+import { statusRemainderField } from '@k8sop/builders/internal/crd';
 import { attempt } from './attempt.ts';
 import { remainderAnnotation } from './conversion-annotations.ts';
 import { type JsonObject, parseJson } from './json-object.ts';

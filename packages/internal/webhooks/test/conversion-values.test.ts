@@ -1,5 +1,6 @@
 /** Large integers and placeholders, through the conversion webhook's route. */
-import { customResource, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
+import { customResource, type StructuralSchema } from '@k8sop/builders/crd';
+import { valueProblem } from '@k8sop/builders/internal/crd';
 import { noMetrics, silentLogger } from '@k8sop/runtime/internal';
 import { type TSchema, Type } from 'typebox';
 import { describe, expect, it } from 'vitest';

@@ -367,7 +367,8 @@ describe('ctx.apply of the reconciled object', () => {
       .reconcile(async (ctx) => ended.resolve(await outcomeOf(ctx.apply(manifest))));
     const crd = Pool.crd().toJSON();
     const versions = crd.spec.versions.map((version) => ({ ...version, subresources: {} }));
-    await using t = await testOperator(operator, { definitions: [{ ...crd, spec: { ...crd.spec, versions } }] });
+    const withoutSubresource = { ...crd, spec: { ...crd.spec, versions } };
+    await using t = await testOperator(operator, { definitions: [withoutSubresource] });
     await t.apply(Pool.manifest('shop', { spec: {} }));
     expect(await ended.promise).toBe(passed);
     expect((await t.get(Pool, 'shop'))?.status).toEqual({ shards: [{ size: 1 }] });

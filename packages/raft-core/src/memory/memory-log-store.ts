@@ -60,6 +60,7 @@ export class MemoryLogStore implements LogStore {
   #closed = false;
   #writing = false;
 
+  /** @internal */
   constructor(disk: Disk) {
     this.#disk = disk;
   }

@@ -2,7 +2,6 @@
 // For users
 export { type ApiServer, startApiServer, type WatchFilter } from './start-api-server.ts';
 export type { ApiServerOptions, ControllerName, StoredChange, TokenUserOptions } from './options.ts';
-export { readBuiltin, schemaReader, type SchemaReading } from './schema-reader.ts';
 export { ApiServerError, type ApiServerErrorCode, isApiServerError } from './errors.ts';
 export type { ServerSnapshot } from './server-snapshot.ts';
 export { type ManualClock, manualClock } from './store/manual-clock.ts';

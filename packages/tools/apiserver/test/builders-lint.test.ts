@@ -1,6 +1,7 @@
 /** The builders' lint and the server validate CRDs and their patterns independently, and must agree. */
 import { manifests } from '@k8sop/builders';
-import { checkCrd, type CustomResourceDefinition, valueProblem } from '@k8sop/builders/crd';
+import { checkCrd, type CustomResourceDefinition } from '@k8sop/builders/crd';
+import { valueProblem } from '@k8sop/builders/internal/crd';
 import * as fc from 'fast-check';
 import { RE2JS } from 're2js';
 import { describe, expect, it } from 'vitest';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { schemaReader, startApiServer, type StoredChange } from '../src/index.ts';
+import { startApiServer, type StoredChange } from '../src/index.ts';
+import { schemaReader } from '../src/internal.ts';
 import { ApiClient } from './api-client.ts';
 
 const crd = {

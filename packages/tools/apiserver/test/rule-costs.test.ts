@@ -2,7 +2,8 @@
  * CEL rules in CRDs, builder against server: the builder warns about exactly those that the server rejects for their
  * cost.
  */
-import { type CustomResourceDefinition, crdWarnings } from '@k8sop/builders/crd';
+import type { CustomResourceDefinition } from '@k8sop/builders/crd';
+import { crdWarnings } from '@k8sop/builders/internal/crd';
 import { describe, expect, it } from 'vitest';
 import { crdRuleErrors } from '../src/cel/crd-rule-errors.ts';
 

@@ -49,6 +49,7 @@ interface Choices {
  * at most 60 s. The first such block can let the Lease expire, so that the running reconciles begin again.
  */
 export class LeaseElection implements Election {
+  declare readonly '~election': true;
   /** `k8sop-manifests check` reports the discarded calls of a class with this mark. Never present at run time. */
   declare protected readonly '~immutable': true;
   #choices: Choices;
@@ -99,13 +100,13 @@ export class LeaseElection implements Election {
     return this.#choices.name;
   }
 
-  /** What the operator's manifests must provide for this election. */
+  /** What the operator's manifests must provide for this election. @internal */
   needs(): ElectionNeeds {
     const { name, namespace } = this.#choices;
     return { by: 'lease', name, namespace };
   }
 
-  /** Called by the operator. Requests to an unreachable API server are retried. */
+  /** Called by the operator. Requests to an unreachable API server are retried. @internal */
   async open(ports: ElectionPorts): Promise<OpenElection> {
     const environment = readPodEnvironment();
     const { name, namespace = environment.namespace, leaseSeconds = defaultLeaseSeconds } = this.#choices;

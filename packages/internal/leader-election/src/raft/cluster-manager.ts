@@ -20,7 +20,7 @@ export class ClusterManager {
   readonly #node: ManagedNode;
   readonly #onLeave: () => void;
 
-  /** @param onLeave called before the node leaves: from then on it must not ask to join again. */
+  /** @param onLeave called before the node leaves: from then on it must not ask to join again. @internal */
   constructor(node: ManagedNode, onLeave: () => void = () => {}) {
     this.#node = node;
     this.#onLeave = onLeave;

@@ -17,7 +17,7 @@ export class LocalRaft {
       read: (key) => this.#read(key),
       list: (prefix) => asMessage(this.#machine.list(prefix)),
     }));
-    return { open: async () => ({ gate, replicated, [Symbol.asyncDispose]: async () => {} }) };
+    return { '~election': true, open: async () => ({ gate, replicated, [Symbol.asyncDispose]: async () => {} }) };
   }
 
   async #commit(data: Uint8Array): Promise<Uint8Array> {

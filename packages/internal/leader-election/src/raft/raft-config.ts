@@ -43,6 +43,7 @@ interface Choices {
  * const operator = Operator.for(WebApp).reconcile(reconcile).withLeaderElection(election);
  */
 export class RaftConfig implements Election {
+  declare readonly '~election': true;
   /** `k8sop-manifests check` reports the discarded calls of a class with this mark. Never present at run time. */
   declare protected readonly '~immutable': true;
   #choices: Choices;
@@ -270,6 +271,7 @@ export class RaftConfig implements Election {
   /**
    * Returns what the operator's manifests must provide for this election. The operator calls it. @throws `RAFT_INVALID_OPTION` without a
    * service
+   * @internal
    */
   needs(): ElectionNeeds {
     const { clusterName: name, namespace, serviceName: service, port = defaultPort, tls } = this.#choices;
@@ -283,6 +285,7 @@ export class RaftConfig implements Election {
   /**
    * Opens the storage and starts this replica's node. The operator calls it. @throws `RAFT_INVALID_OPTION`, `POD_NAME_INVALID`,
    * `DNS_NAME_INVALID`, `STORAGE_*`.
+   * @internal
    */
   async open(ports: ElectionPorts): Promise<OpenElection> {
     const settings = this.settings();
@@ -298,6 +301,7 @@ export class RaftConfig implements Election {
   /**
    * Returns the checked settings, with the defaults and the environment's values filled in.
    * @throws `RAFT_INVALID_OPTION` naming the call that is missing or contradicts another; `POD_NAME_INVALID`, `DNS_NAME_INVALID`.
+   * @internal
    */
   settings(): RaftSettings {
     const environment = readRaftEnvironment();

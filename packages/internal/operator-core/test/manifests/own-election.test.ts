@@ -1,4 +1,4 @@
-/** The manifests of an election that k8sop does not know. */
+/** The manifests of an election other than the two public ones, such as that of a test. */
 import type { KubeObject } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
 import { type Election, LeaseElection, RaftConfig } from '@k8sop/leader-election';
@@ -9,8 +9,8 @@ const Site = customResource({ group: 'example.com', version: 'v1', kind: 'Site',
 const sites = Operator.for(Site).reconcile(async () => {});
 const open = (): Promise<never> => Promise.reject(new Error('manifests open no election'));
 
-async function objectsWith(election: Election): Promise<readonly KubeObject[]> {
-  return (await sites.withLeaderElection(election).manifests({ monitoring: true })).objects;
+async function objectsWith(election: Omit<Election, '~election'>): Promise<readonly KubeObject[]> {
+  return (await sites.withLeaderElection(election as Election).manifests({ monitoring: true })).objects;
 }
 
 it('gives an election without needs() a Deployment, and no Role', async () => {

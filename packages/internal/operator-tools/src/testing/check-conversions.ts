@@ -1,12 +1,6 @@
 /** Property checks for `up` and `down`: generates objects from the schemas, and shrinks the first object that fails. */
-import {
-  defaultValue,
-  pruneValue,
-  statusRemainderField,
-  type StructuralSchema,
-  valueProblem,
-  type VersionContent,
-} from '@k8sop/builders/crd';
+import type { StructuralSchema, VersionContent } from '@k8sop/builders/crd';
+import { defaultValue, pruneValue, statusRemainderField, valueProblem } from '@k8sop/builders/internal/crd';
 import { isObject } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type AnyKind, RuntimeError } from '@k8sop/runtime';

@@ -1,5 +1,6 @@
 /** What admission needs to know about conversions: which writes would lose data, and how handlers see an object. */
-import { defaultValue, statusRemainderField, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
+import type { StructuralSchema } from '@k8sop/builders/crd';
+import { defaultValue, statusRemainderField, valueProblem } from '@k8sop/builders/internal/crd';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/runtime';
 import { allowed, denied, patched, type ReviewRequest, type Verdict } from './admission-review.ts';

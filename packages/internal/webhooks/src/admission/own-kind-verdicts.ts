@@ -1,5 +1,5 @@
 /** Decides the requests for the operator's own kind: converts the objects to the operator's version and calls the author's handlers. */
-import { valueProblem } from '@k8sop/builders/crd';
+import { valueProblem } from '@k8sop/builders/internal/crd';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type KubeClient, type KubeObject, type ResourceKind, RuntimeError } from '@k8sop/runtime';
 import { type AdmissionRequest, type HandlerPorts, requestOf } from './admission-handlers.ts';

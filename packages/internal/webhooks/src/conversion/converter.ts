@@ -5,13 +5,8 @@
  * if `up` or `down` throws, the result is a stand-in that carries the original.
  * Not here: where the remainders are kept (whole-object.ts), and how server-side apply removes fields from them (apply-conversion.ts).
  */
-import {
-  type CustomResourceDefinition,
-  pruneValue,
-  type StructuralSchema,
-  valueProblem,
-  type VersionContent,
-} from '@k8sop/builders/crd';
+import type { CustomResourceDefinition, StructuralSchema, VersionContent } from '@k8sop/builders/crd';
+import { pruneValue, valueProblem } from '@k8sop/builders/internal/crd';
 import { isObject } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { type KubeObject, RuntimeError } from '@k8sop/runtime';

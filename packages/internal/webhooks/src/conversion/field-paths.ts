@@ -1,6 +1,7 @@
 /** The paths that server-side apply sees in an object and in an entry of `managedFields`, as digests. */
 import { hash } from 'node:crypto';
-import { statusRemainderField, type StructuralSchema, type VersionContent } from '@k8sop/builders/crd';
+import type { StructuralSchema, VersionContent } from '@k8sop/builders/crd';
+import { statusRemainderField } from '@k8sop/builders/internal/crd';
 import { isObject } from '@k8sop/builders/internal';
 import { stringify } from 'safe-stable-stringify';
 import { conversionFailureOf } from '../conversion-annotations.ts';

@@ -1,5 +1,6 @@
 /** Invents values for the fields that a partial object lacks: two per schema, both valid, and as different as the schema allows. */
-import { type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
+import type { StructuralSchema } from '@k8sop/builders/crd';
+import { valueProblem } from '@k8sop/builders/internal/crd';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { seededRandom } from '@k8sop/runtime/internal';
 import { objectFrom } from '../json-object.ts';

@@ -1,5 +1,6 @@
 /** Random values of a structural schema. CEL rules are not evaluated. */
-import { defaultValue, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
+import type { StructuralSchema } from '@k8sop/builders/crd';
+import { defaultValue, valueProblem } from '@k8sop/builders/internal/crd';
 import type { Random } from '@k8sop/runtime';
 import { objectFrom } from '../json-object.ts';
 

@@ -9,14 +9,8 @@
  * - `~held`: fields of the object's own version that this pod does not know.
  * - `~version`: the version of the status remainder.
  */
-import {
-  defaultValue,
-  pruneValue,
-  statusRemainderField,
-  type StructuralSchema,
-  valueProblem,
-  type VersionContent,
-} from '@k8sop/builders/crd';
+import type { StructuralSchema, VersionContent } from '@k8sop/builders/crd';
+import { defaultValue, pruneValue, statusRemainderField, valueProblem } from '@k8sop/builders/internal/crd';
 import { isObject } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import { attempt } from '../attempt.ts';

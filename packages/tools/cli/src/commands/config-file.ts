@@ -1,7 +1,7 @@
 /** Finds, loads and checks `k8sop.config.ts`. `settings.ts` combines it with a target and the flags. */
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { loadModule } from '@k8sop/builders/command';
+import { loadModule } from '@k8sop/builders/internal/command';
 import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
 import { closest } from '@k8sop/builders/internal/schema';
 import type { Config, TargetConfig } from '../config.ts';

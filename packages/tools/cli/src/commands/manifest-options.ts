@@ -1,7 +1,8 @@
 /** What `k8sop manifests` and `k8sop deploy` share: the flags that shape the manifests, and the reminders about them. */
 import type { Manifests } from '@k8sop/builders';
 import { loadOperator } from '@k8sop/builders/command';
-import { crdWarnings, type CustomResourceDefinition } from '@k8sop/builders/crd';
+import type { CustomResourceDefinition } from '@k8sop/builders/crd';
+import { crdWarnings } from '@k8sop/builders/internal/crd';
 import { isCrd } from '@k8sop/builders/internal';
 import type { V1EnvVar } from '@k8sop/builders/k8s/core/v1';
 import type { DeployOptions } from '@k8sop/operator';

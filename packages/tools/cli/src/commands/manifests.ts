@@ -1,6 +1,6 @@
 /** `k8sop manifests`: prints what deploys an operator, or writes it to files or as a Helm chart. */
 import { stat } from 'node:fs/promises';
-import { printManifests } from '@k8sop/builders/command';
+import { printManifests } from '@k8sop/builders/internal/command';
 import type { DeployOptions } from '@k8sop/operator';
 import { forbiddenCallWarnings } from './permission-check.ts';
 import { type Command, readArguments, UsageError } from './command.ts';

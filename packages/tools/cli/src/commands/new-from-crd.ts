@@ -1,7 +1,7 @@
 /** The sources of `k8sop new --crd`: an operator for one kind of a file of CRDs, with a sample and a test. */
-import { schemaReader } from '@k8sop/apiserver';
+import { schemaReader } from '@k8sop/apiserver/internal';
 import { type KubeObject, manifests } from '@k8sop/builders';
-import { readDocuments, type TypesModule, typesModule } from '@k8sop/builders/command';
+import { readDocuments, type TypesModule, typesModule } from '@k8sop/builders/internal/command';
 import { smallestObjects } from '@k8sop/operator/internal/plan';
 import { messageOf, UsageError } from './command.ts';
 

@@ -2,7 +2,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import type { KubeObject } from '@k8sop/builders';
-import { readDocuments } from '@k8sop/builders/command';
+import { readDocuments } from '@k8sop/builders/internal/command';
 import { messageOf, UsageError } from './command.ts';
 
 export class Samples {

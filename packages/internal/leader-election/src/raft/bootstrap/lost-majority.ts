@@ -15,15 +15,8 @@
  *
  * This file only proves the loss. `node-lifecycle.ts` decides whether a bootstrap needs a confirmation.
  */
-import {
-  type ClusterName,
-  type Electorate,
-  type IdentifyAnswer,
-  type LogIndex,
-  maxElectionTimeoutMs,
-  type Member,
-  type NodeId,
-} from '@k8sop/raft-core';
+import type { ClusterName, Electorate, IdentifyAnswer, LogIndex, Member, NodeId } from '@k8sop/raft-core';
+import { maxElectionTimeoutMs } from '@k8sop/raft-core/internal';
 import type { MembershipRecord } from './membership-config-map.ts';
 
 /** A node's response to Identify. */

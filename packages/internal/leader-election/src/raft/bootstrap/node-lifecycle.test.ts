@@ -1,10 +1,5 @@
-import {
-  type BootstrapOptions,
-  configurationOf,
-  emptyConfiguration,
-  type IdentifyAnswer,
-  type JoinAnswer,
-} from '@k8sop/raft-core';
+import { type BootstrapOptions, configurationOf, type IdentifyAnswer, type JoinAnswer } from '@k8sop/raft-core';
+import { emptyConfiguration } from '@k8sop/raft-core/internal';
 import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it } from 'vitest';
 import { TwoObjects } from '../../../test/raft/two-objects.ts';

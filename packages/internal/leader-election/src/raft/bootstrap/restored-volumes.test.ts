@@ -1,11 +1,6 @@
 /** Three replicas after a restore, with each mixture of volumes and each age of the ConfigMap. `node-lifecycle.ts` has the table. */
-import {
-  type BootstrapOptions,
-  configurationOf,
-  emptyConfiguration,
-  type IdentifyAnswer,
-  type NodeId,
-} from '@k8sop/raft-core';
+import { type BootstrapOptions, configurationOf, type IdentifyAnswer, type NodeId } from '@k8sop/raft-core';
+import { emptyConfiguration } from '@k8sop/raft-core/internal';
 import { ManualClock } from '@k8sop/runtime/internal/testing';
 import { describe, expect, it } from 'vitest';
 import { TwoObjects } from '../../../test/raft/two-objects.ts';

@@ -6,7 +6,7 @@
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeAddress } from '@k8sop/raft-grpc';
-import { scratchFolder } from '@k8sop/raft-level';
+import { scratchFolder } from '@k8sop/raft-level/internal';
 
 export class AddressFile {
   readonly #folder: string;

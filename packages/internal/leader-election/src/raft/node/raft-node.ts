@@ -6,7 +6,8 @@
  */
 import { randomInt, randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { HeadlessServiceDiscovery, podDnsName, podName } from '@k8sop/discovery-dns';
+import { HeadlessServiceDiscovery } from '@k8sop/discovery-dns';
+import { podDnsName, podName } from '@k8sop/discovery-dns/internal';
 import { monotonicClock } from '@k8sop/raft-core/node';
 import {
   type BackupSource,
@@ -15,7 +16,6 @@ import {
   type ConfigurationChange,
   type EnterOptions,
   type IdentifyAnswer,
-  isNewlyRestored,
   isRaftError,
   type ClusterName,
   type JoinAnswer,
@@ -35,7 +35,7 @@ import {
   type StateMachine,
   type TraceEvent,
 } from '@k8sop/raft-core';
-import { OncePerMinute } from '@k8sop/raft-core/internal';
+import { isNewlyRestored, OncePerMinute } from '@k8sop/raft-core/internal';
 import { type CertificateExpiry, GrpcTransport, type NodeAddress } from '@k8sop/raft-grpc';
 import { openLevelLogStore, setAsideDataDirectory } from '@k8sop/raft-level';
 import { findQuarantinedState } from '@k8sop/raft-level/internal';

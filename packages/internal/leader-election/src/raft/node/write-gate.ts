@@ -12,7 +12,8 @@
  * | `formed`  | has led other voters                | is reported if the shortage lasts   |                                                |
  * | `closed`  | has stopped its driver in any phase | is rejected                         | never                                          |
  */
-import { assertBytes, type CallOptions, type Clock, type RaftDriver, RaftError } from '@k8sop/raft-core';
+import { type CallOptions, type Clock, type RaftDriver, RaftError } from '@k8sop/raft-core';
+import { assertBytes } from '@k8sop/raft-core/internal';
 
 export interface WriteGateOptions {
   readonly driver: RaftDriver;

@@ -1,5 +1,6 @@
 /** `ctx.replicated` on Raft: linearizable, acknowledged once a quorum has it on disk. */
-import { assertBytes, isRaftError } from '@k8sop/raft-core';
+import { isRaftError } from '@k8sop/raft-core';
+import { assertBytes } from '@k8sop/raft-core/internal';
 import { type ReplicatedState, RuntimeError } from '@k8sop/runtime';
 import { redactedMessageOf, unlessAborted } from '@k8sop/runtime/internal';
 import { encodeCommand, type KvCommand, kvResult } from '../protocol/kv-command.ts';

@@ -2,7 +2,7 @@
  * Checks the settings of a node before it opens a directory, asks the API server or bootstraps. A mistake that is found later
  * would leave a membership ConfigMap behind that names an initial member which never starts.
  */
-import { assertHeadlessService } from '@k8sop/discovery-dns';
+import { assertHeadlessService } from '@k8sop/discovery-dns/internal';
 import { ordinalOf, RaftError } from '@k8sop/raft-core';
 import type { RaftSettings } from './raft-settings.ts';
 import { staticDiscovery } from './static-discovery.ts';

@@ -1,5 +1,5 @@
 /** What a new CRD does to the objects that are stored already. The API server does not check them when the CRD is applied. */
-import { schemaReader } from '@k8sop/apiserver';
+import { schemaReader } from '@k8sop/apiserver/internal';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { type KubeObject } from '@k8sop/runtime';
 import { fieldChanges } from '@k8sop/runtime/internal';

@@ -1,5 +1,5 @@
 /** Decides whether each change of a plan is as harmless as it looks: by the allow-list, the admission gates, and the real server. */
-import { readBuiltin } from '@k8sop/apiserver';
+import { readBuiltin } from '@k8sop/apiserver/internal';
 import { isCustom } from '@k8sop/builders/internal';
 import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { KubeObject } from '@k8sop/runtime';

@@ -145,7 +145,7 @@ function jsonListOf(file: string, text: string): SnapshotFile | undefined {
 async function yamlObjectsOf(file: string, text: string): Promise<readonly KubeObject[]> {
   if (Buffer.byteLength(text) > maxFileMebibytes * 2 ** 20)
     throw new FileError(`is larger than the limit of ${maxFileMebibytes} MiB; ${howToSaveMore}`);
-  const { parseDocuments } = await import('@k8sop/builders/command');
+  const { parseDocuments } = await import('@k8sop/builders/internal/command');
   return parseDocuments(file, text);
 }
 

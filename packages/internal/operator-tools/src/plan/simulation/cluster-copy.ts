@@ -1,6 +1,7 @@
 /** An embedded API server that holds the copied objects, and in which the new version's CRDs and RBAC are installed. */
 import { randomUUID } from 'node:crypto';
-import { type ApiServer, readBuiltin, startApiServer } from '@k8sop/apiserver';
+import { type ApiServer, startApiServer } from '@k8sop/apiserver';
+import { readBuiltin } from '@k8sop/apiserver/internal';
 import type { V1CustomResourceDefinition as Crd } from '@k8sop/builders/k8s/apiextensions.k8s.io/v1';
 import { kindOf } from '@k8sop/builders/kinds';
 import { groupOf, isCrd, isCustom } from '@k8sop/builders/internal';

@@ -9,7 +9,13 @@ export interface HandlerFailure {
   readonly error: unknown;
 }
 
-const misuses: ReadonlySet<RuntimeErrorCode> = new Set(['OPTION_INVALID', 'NOT_A_CHILD', 'STATE_CONFLICT', 'CACHE_NOT_DECLARED', 'OWNER_SCOPE']);
+const misuses: ReadonlySet<RuntimeErrorCode> = new Set([
+  'OPTION_INVALID',
+  'NOT_A_CHILD',
+  'STATE_CONFLICT',
+  'CACHE_NOT_DECLARED',
+  'OWNER_SCOPE',
+]);
 
 /** Whether only a change of the operator's code can end the error. */
 export function isProgrammingError(error: unknown): boolean {

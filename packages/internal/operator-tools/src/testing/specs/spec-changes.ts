@@ -1,6 +1,7 @@
 /** The changes that `checkSpecs` makes to a valid spec: each changes, adds or removes one field. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import { defaultValue, pruneValue, type StructuralSchema, valueProblem } from '@k8sop/builders/crd';
+import type { StructuralSchema } from '@k8sop/builders/crd';
+import { defaultValue, pruneValue, valueProblem } from '@k8sop/builders/internal/crd';
 import { isObject } from '@k8sop/builders/internal';
 import { seededRandom } from '@k8sop/runtime/internal';
 import { sampleValue } from '@k8sop/webhooks/tools';
