@@ -95,7 +95,7 @@ describe('k8sop manifests', () => {
       code: 0,
       out: expect.stringContaining('kind: Deployment'),
       err: expect.stringMatching(
-        /operator\.ts:10: ctx\.apply of a Service: the operator of Site needs \.owns\(Service\)\n  If a call/,
+        /operator\.ts:10: ctx\.apply of a Service: the operator of Site needs \.owns\(Service\)\n.*:11: ctx\.applyAll of a ConfigMap: .* needs \.owns\({ kind: ConfigMap, deletable: true }\)\n  If a call/,
       ),
     });
   });

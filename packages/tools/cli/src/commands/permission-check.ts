@@ -31,7 +31,8 @@ export function forbiddenCallWarnings(file: string, operator: object): readonly 
   });
   if (lines.length === 0) return [];
   const problem = "the operator's declarations do not allow these calls, so they fail if they run";
-  const exemption = 'If a call never runs in this installation, write ctx.apply<KubeObject>(…), or its kind as AnyKind';
+  const exemption =
+    'If a call never runs in this installation, write ctx.apply<KubeObject>(…) or ctx.applyAll<KubeObject[]>(…), or its kind as AnyKind';
   const message = [problem, ...new Set(lines), exemption].join('\n  ');
   if (calls.some((call) => writesUndeclaredChild(operator, call))) throw new RuntimeError('OPTION_INVALID', message);
   return [message];
