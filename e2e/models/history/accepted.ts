@@ -28,11 +28,11 @@ const accepted: Readonly<Record<string, RegExp>> = {
 
   // A restart sends one apply, which changes nothing.
   'the API server replaces a zero value by a default':
-    / restart writes: .*((Policy|type|clusterIP|sessionAffinity): [^;]* → ""|"periodSeconds":0\}|metrics: [^;]* → \[\]);/,
+    / restart writes: .*((Policy|type|clusterIP|sessionAffinity): [^;]* → ""|"periodSeconds":0\});/,
   'the API server overwrites an empty or deprecated account field':
     / restart writes: .*(\.serviceAccount: |\.serviceAccountName: [^;]* → "";)/,
-  'the API server adds defaults or tolerations inside a value that an apply replaces whole':
-    /^(\w+AdmissionPolicy(Binding)? restart writes:|LimitRange restart writes: .*"Container"|Pod restart writes: .*tolerations)/,
+  'admission adds tolerations to those of a Pod, which an apply replaces whole':
+    /^Pod restart writes: .*spec\.tolerations: [^;]* → \[\{/,
 
   // This release starts on the objects of an earlier one.
   'an edit that has failed under the earlier release may keep failing': / upgrade still fails: /,
