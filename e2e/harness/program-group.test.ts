@@ -21,7 +21,7 @@ it('reports a program that exits with the end of its log, and stops the others',
 });
 
 it('does not report the programs that it has stopped', async () => {
-  const onExit = vi.fn();
+  const onExit = vi.fn<(error: Error) => void>();
   const group = await groupWith(onExit);
   group.run('sleep', ['600']);
   group.run('sleep', ['600']);

@@ -2,6 +2,7 @@
  * Provokes each text of the API server that k8sop parses, and checks what k8sop makes of it. `npm run test:release -- versions` runs this
  * file on each version, so a rewording shows in one run.
  */
+/* oxlint-disable vitest/no-standalone-expect, vitest/valid-title -- `reads` declares the tests */
 import * as kinds from '@k8sop/builders/kinds';
 import { Operator } from '@k8sop/operator';
 import { HttpKubeClient, type KubeObject, type ResourceKind, type StatusError } from '@k8sop/runtime';
@@ -11,7 +12,7 @@ import { partsOf } from '../../packages/internal/operator-core/src/operator-sett
 import { serverDryRun } from '../../packages/internal/operator-tools/src/plan/input/server-dry-run.ts';
 import { serveWebhooksLocally } from '../../packages/internal/webhooks/src/server/local-webhooks.ts';
 import { freePorts } from '../../packages/raft-grpc/test/free-ports.ts';
-import { serverTexts } from '../../packages/runtime/src/client/server-texts.ts';
+import * as serverTexts from '../../packages/runtime/src/client/server-texts.ts';
 import { isDenied } from '../../packages/runtime/src/client/status-error.ts';
 import { isImmutable } from '../../packages/runtime/src/controller/child-deletion/child-replacement.ts';
 import { assertAcceptedAsNew } from '../../packages/runtime/src/controller/child-deletion/successor-check.ts';
@@ -222,7 +223,9 @@ reads(
   ['denied'],
   'tells the denial of a webhook from an invalid manifest',
   async (rejection) => {
-    const operator = Operator.for(ConfigMap).validate(ConfigMap, { labels: 'gate=webhook' }, () => ({ message: 'no' }));
+    const operator = Operator.for(ConfigMap).validate(ConfigMap, { on: ['CREATE'], labels: 'gate=webhook' }, () => ({
+      message: 'no',
+    }));
     const specs = partsOf(operator).controllers.map(({ spec }) => spec);
     const webhooks = await serveWebhooksLocally(specs, { namespace: 'operator' });
     onTestFinished(() => webhooks[Symbol.asyncDispose]());
@@ -279,7 +282,9 @@ reads(
     });
     const desired = manifest(Job, 'a', { metadata, ...jobOf('a:1') });
     await rejection(() => admin.create(Job, desired, { ...write, dryRun: true }));
-    await expect(assertAcceptedAsNew(admin, { kind: Job, desired, present: desired }, write)).resolves.toBeUndefined();
+    await expect(
+      assertAcceptedAsNew(admin, { kind: Job as ResourceKind, desired, present: desired }, write),
+    ).resolves.toBeUndefined();
   },
 );
 

@@ -1,7 +1,7 @@
 /** Older API servers reject an apply with less detail. Callers get the response of a current version. */
 import { groupOf } from '@k8sop/builders/internal';
 import type { ResourceKind } from '../object/resource-kind.ts';
-import { serverTexts } from './server-texts.ts';
+import * as serverTexts from './server-texts.ts';
 import { isServerStatus, type StatusCause, StatusError } from './status-error.ts';
 
 export function asCurrentRejection(error: unknown, kind: ResourceKind, subresource: string | undefined): unknown {

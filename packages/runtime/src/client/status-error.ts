@@ -1,7 +1,7 @@
 /** `StatusError`: an error response of the API server, with the server's message. */
 
 import { markErrorClass } from '../error-mark.ts';
-import { serverTexts } from './server-texts.ts';
+import * as serverTexts from './server-texts.ts';
 
 /** One reason of an error response, such as an invalid field. */
 export interface StatusCause {

@@ -91,7 +91,7 @@ describe('probes', () => {
       metrics: async () => ({ contentType: '', body: '' }),
     });
     await expect(again).rejects.toMatchObject({
-      code: 'OPTION_INVALID',
+      code: 'STATE_CONFLICT',
       message: expect.stringContaining(`probe port ${endpoint.port} cannot be opened (EADDRINUSE)`),
     });
   });

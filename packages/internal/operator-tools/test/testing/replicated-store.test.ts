@@ -203,7 +203,7 @@ describe('invalid input', () => {
     const error = await open('raw')
       .get('k')
       .catch((reason: Error) => reason);
-    expect(error).toMatchObject(invalid('key "k": the stored value is not JSON'));
+    expect(error).toMatchObject({ ...invalid('key "k": the stored value is not JSON'), code: 'STATE_CONFLICT' });
     expect(error).not.toHaveProperty('cause');
     await open('raw').delete('k');
     expect(await open('raw').list()).toEqual(new Map());

@@ -1,6 +1,6 @@
 /** Whether the API server would accept a child's successor once the child is gone. */
 import type { KubeClient } from '../../client/kube-client.ts';
-import { serverTexts } from '../../client/server-texts.ts';
+import * as serverTexts from '../../client/server-texts.ts';
 import { isServerStatus } from '../../client/status-error.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import type { ResourceKind } from '../../object/resource-kind.ts';

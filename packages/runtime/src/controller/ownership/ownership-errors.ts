@@ -1,5 +1,5 @@
 /** The errors of an apply that may not make an existing object a child, each with its ways out. Pure. */
-import { serverTexts } from '../../client/server-texts.ts';
+import * as serverTexts from '../../client/server-texts.ts';
 import { shellWord } from '@k8sop/builders/internal/syntax';
 import { isServerStatus, StatusError, type StatusErrorOptions } from '../../client/status-error.ts';
 import { RuntimeError } from '../../errors.ts';

@@ -2,7 +2,7 @@
  * The ways in which a reconcile can end. This file only classifies; `workers.ts` shows what each outcome does to the queue.
  */
 
-import { serverTexts } from '../../client/server-texts.ts';
+import * as serverTexts from '../../client/server-texts.ts';
 import { isDenied, isStatusError } from '../../client/status-error.ts';
 import { isRuntimeError, RuntimeError, type RuntimeErrorCode } from '../../errors.ts';
 import type { Action } from '../contract/action.ts';

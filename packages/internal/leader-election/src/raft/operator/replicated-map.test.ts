@@ -138,7 +138,7 @@ describe('the replicated state of an operator', () => {
     expect((await map.list('p/', { signal })).size).toBe(count);
     await map.put('p/', new Uint8Array(0), { signal });
     await expect(map.list('p/', { signal })).rejects.toMatchObject({
-      code: 'OPTION_INVALID',
+      code: 'STATE_CONFLICT',
       message: 'replicated prefix "p/": the list exceeds 10000 entries or 16 MiB; list longer prefixes, one at a time',
     });
   });
