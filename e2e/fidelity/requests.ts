@@ -87,8 +87,8 @@ const cronJob = (spec: object): ApiRequest =>
       spec: { schedule: '@daily', jobTemplate: { spec: { template: template({ restartPolicy: 'Never' }) } }, ...spec },
     }),
   );
-const autoscaler = (targetCPUUtilizationPercentage: number): ApiRequest =>
-  dryRun(
+const autoscaler = (targetCPUUtilizationPercentage: number): ApiRequest => ({
+  ...dryRun(
     `autoscaling/v1: a target of ${targetCPUUtilizationPercentage} %`,
     '/apis/autoscaling/v1/namespaces/shop/horizontalpodautoscalers',
     named('web', {
@@ -98,14 +98,19 @@ const autoscaler = (targetCPUUtilizationPercentage: number): ApiRequest =>
         targetCPUUtilizationPercentage,
       },
     }),
-  );
+  ),
+  known: { field: /metadata\.generation$/, reason: 'an autoscaler has a generation from 1.37' },
+});
 
 const workloads = [
   dryRun('Deployment: defaults', `${apps}/deployments`, workload()),
   dryRun('DaemonSet: defaults', `${apps}/daemonsets`, workload()),
   {
     ...dryRun('StatefulSet: defaults', `${apps}/statefulsets`, workload()),
-    known: { field: /f:serviceName$/, reason: 'kube-apiserver 1.34 records no manager for an absent serviceName' },
+    known: {
+      field: /f:serviceName$|maxUnavailable$/,
+      reason: 'kube-apiserver 1.34 records no manager for an absent serviceName, and has no default for maxUnavailable',
+    },
   },
   dryRun('Deployment: selector mismatch', `${apps}/deployments`, workload({ selector: { matchLabels: { a: 'b' } } })),
   dryRun('Deployment: negative replicas', `${apps}/deployments`, workload({ replicas: -1 })),
@@ -193,7 +198,8 @@ const accessModes = ['ReadWriteOnce'];
 const claim = { spec: { accessModes, resources: { requests: { storage }, limits: { storage } } } };
 
 const quotas = [
-  quota({ hard: { cpu, memory: storage, 'limits.cpu': '1e-4' } }),
+  quota({ hard: { cpu, memory: storage } }),
+  quota({ hard: { 'limits.cpu': '1e-4' } }),
   ...scopes.flatMap((scope) => scoped.map((name) => quota({ hard: { [name]: '1' }, scopes: [scope] }))),
   ...scopes.map((scopeName) =>
     quota({ scopeSelector: { matchExpressions: [{ scopeName, operator: 'In', values: ['a'] }] } }),
@@ -222,7 +228,10 @@ const claims = [
   pod('rounding of an ephemeral volume', { volumes: [{ name: 'v', ephemeral: { volumeClaimTemplate: claim } }] }),
 ].map((request) => ({
   ...request,
-  known: { field: /^warning$/, reason: 'only kube-apiserver warns of fractional bytes' },
+  known: {
+    field: /^warning$|maxUnavailable$/,
+    reason: 'only kube-apiserver warns of fractional bytes, and before 1.37 it has no default for maxUnavailable',
+  },
 }));
 
 /** Strings on both sides of each format. */
