@@ -28,7 +28,7 @@ interface ControlPlaneOptions {
   readonly allFeatures?: boolean;
   /** A version or a folder. @default selectedKubernetes() */
   readonly kubernetes?: string | undefined;
-  /** Called if a program exits after the start. The control plane is then gone. @default throws an uncaught exception */
+  /** Called if a program exits after the start. The control plane is then gone. @default fails the process with an unhandled rejection */
   readonly onExit?: (error: Error) => void;
 }
 
@@ -160,7 +160,7 @@ async function end(programs: ProgramGroup, directory: string): Promise<void> {
   await rm(directory, { recursive: true });
 }
 
-/** Vitest lists uncaught exceptions only at its end, after the failures that they have caused. */
+/** Vitest lists unhandled rejections only at its end, after the failures that they have caused. */
 function failRun(error: Error): never {
   console.error(error.message);
   throw error;

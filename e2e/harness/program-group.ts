@@ -25,12 +25,11 @@ export class ProgramGroup {
     const child = spawn(program, args, { cwd: this.#directory, stdio: ['ignore', log, log] });
     closeSync(log);
     this.#running.push(child);
-    child.once('exit', async (code, signal) => {
+    child.once('exit', (code, signal) => {
       if (!this.#running.includes(child)) return;
       const how = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;
       const error = new Error(`${basename(program)} ${how}. The end of its log:\n${this.endOfLog(program)}`);
-      await this.stop();
-      this.#onExit(error);
+      void this.stop().then(() => this.#onExit(error));
     });
   }
 

@@ -23,7 +23,8 @@ import { fieldConflicts, isApplied } from '../../packages/runtime/src/write/fiel
 import { ControlPlane } from '../harness/control-plane.ts';
 import { isKubernetesBefore } from '../harness/kubernetes-version.ts';
 
-type Text = keyof typeof serverTexts;
+const patterns = { ...serverTexts };
+type Text = keyof typeof patterns;
 
 const notProvoked: Partial<Record<Text, string>> = {
   noDryRun: 'only a webhook that was configured before 1.22 can have side effects',
@@ -88,7 +89,7 @@ function reads(
         () => expect.unreachable('the server has accepted the request'),
         (thrown: StatusError) => thrown,
       );
-      for (const text of texts) expect(error.message).toMatch(new RegExp(serverTexts[text]));
+      for (const text of texts) expect(error.message).toMatch(new RegExp(patterns[text]));
       return error;
     });
   it(behaviour, { skip }, () => test(rejection));
@@ -283,7 +284,11 @@ reads(
     const desired = manifest(Job, 'a', { metadata, ...jobOf('a:1') });
     await rejection(() => admin.create(Job, desired, { ...write, dryRun: true }));
     await expect(
-      assertAcceptedAsNew(admin, { kind: Job as ResourceKind, desired, present: desired }, write),
+      assertAcceptedAsNew(
+        admin,
+        { kind: Job as ResourceKind, desired, present: desired },
+        { ...write, controller: 'test' },
+      ),
     ).resolves.toBeUndefined();
   },
 );
@@ -423,5 +428,5 @@ it.each([
 });
 
 it('provokes each text that k8sop parses, or says why not', () => {
-  expect([...provoked, ...Object.keys(notProvoked)].toSorted()).toEqual(Object.keys(serverTexts).toSorted());
+  expect([...provoked, ...Object.keys(notProvoked)].toSorted()).toEqual(Object.keys(patterns).toSorted());
 });

@@ -279,6 +279,7 @@ it('a write of ctx.client triggers a reconcile, and its scale stays out of the c
     .owns(Deployment)
     .reconcile(async (ctx) => {
       const {
+        // oxlint-disable-next-line typescript/unbound-method -- a handler in JavaScript may do this
         client: { mergePatch },
         namespace,
         signal,

@@ -36,10 +36,12 @@ export async function startLocalRegistry(...folders: readonly string[]): Promise
     return JSON.stringify({ name: path, 'dist-tags': tags, versions: Object.fromEntries(versions) });
   };
   const received: unknown[] = [];
-  const server = createServer(async (request, response) => {
+  const server = createServer((request, response) => {
     if (request.method === 'PUT') {
-      received.push(await json(request));
-      response.end('{}');
+      void json(request).then((body) => {
+        received.push(body);
+        response.end('{}');
+      });
       return;
     }
     const body = bodyOf(decodeURIComponent(request.url ?? '').slice(1));

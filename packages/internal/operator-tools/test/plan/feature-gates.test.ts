@@ -38,7 +38,7 @@ async function changedFields(operator: ReturnType<typeof release>, cluster: stri
   const { findings } = await planUpdate(operator, { from: JSON.parse(cluster) as KubeObject[] });
   return findings
     .filter(({ summary }) => !summary.includes('lacks CRD'))
-    .map(({ action, fields }) => `${action} ${fields.map(({ path }) => path)}`);
+    .map(({ action, fields }) => `${action} ${fields.map(({ path }) => path).join()}`);
 }
 
 it("shows a change of a StatefulSet's maxUnavailable", async () => {

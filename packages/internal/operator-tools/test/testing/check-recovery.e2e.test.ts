@@ -78,16 +78,16 @@ const newPassword = sites(async (ctx) => {
 const trustsCache = Operator.for(Site)
   .reconcile(async (ctx) => {
     if (ctx.resource.status !== undefined) return;
-    const placed = { metadata: { namespace: 'default' } };
-    await ctx.client.apply(ConfigMap, ConfigMap.manifest('page', placed), {
-      fieldManager: 'raw',
-      signal: ctx.signal,
-    });
+    await ctx.apply(new Deployment('web').replicas(0).container(new Container('web', 'web:1')));
+    // The response of a write to `scale` does not enter the cache.
+    const options = { subresource: 'scale', signal: ctx.signal };
+    await ctx.client.mergePatch(Deployment, { namespace: 'default', name: 'web' }, { spec: { replicas: 1 } }, options);
     // The server shares this event loop, so an undelayed event needs a number of turns. Each longer wait uses up the fault's delay.
     for (let turn = 0; turn < 12; turn++) await nextTurn();
-    await ctx.setStatus({ size: (await ctx.list(ConfigMap)).length });
+    await ctx.setStatus({ size: (await ctx.get(Deployment, 'web'))?.spec?.replicas ?? 0 });
   })
-  .owns({ kind: ConfigMap, metadataOnly: false });
+  .owns(Deployment)
+  .uses(Deployment, ['patch'], { subresource: 'scale' });
 
 const countsUp = Operator.for(Site).reconcile(async (ctx) => {
   const size = Math.min((ctx.resource.status?.size ?? 0) + 1, ctx.resource.spec.size);
@@ -270,7 +270,7 @@ describe('checkRecovery finds', { timeout: 120_000 }, () => {
 
   it('a decision that relies on a stale cache', async () => {
     await expect(checkRecovery(trustsCache, sizes(1), { only: 'delayed' })).rejects.toThrow(
-      /^With delayed watch events of configmaps.*\n.* status.size is 0, and 1 without/,
+      /^With delayed watch events of deployments.*\n.* status.size is 0, and 1 without/,
     );
   });
 });
