@@ -7,10 +7,11 @@ part() {
   shift
   case $name in
     starts) vitest run --project=starts --reporter=verbose "$@" ;;
+    repeats) node scripts/verify.mjs repeats "$@" ;;
     sizes) vitest run --project=sizes "$@" ;;
     versions) node e2e/kubernetes-versions/main.ts "$@" ;;
     *)
-      echo 'usage: npm run test:release -- [starts|sizes|versions [ARGUMENTS…]]' >&2
+      echo 'usage: npm run test:release -- [starts|repeats|sizes|versions [ARGUMENTS…]]' >&2
       return 2
       ;;
   esac
@@ -21,5 +22,5 @@ if [ $# != 0 ]; then
   exit
 fi
 status=0
-for name in starts sizes versions; do part "$name" || status=1; done
+for name in starts repeats sizes versions; do part "$name" || status=1; done
 exit "$status"

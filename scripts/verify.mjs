@@ -1,5 +1,5 @@
 /**
- * `verify.mjs fast|integration|e2e [FILTER…]`: one tier of tests. Its static checks run beside it, at a lower priority.
+ * `verify.mjs fast|integration|e2e|repeats [FILTER…]`: one tier of tests. Its static checks run beside it, at a lower priority.
  * `verify.mjs types`: only the type checks of all tiers.
  */
 import { spawn, spawnSync } from 'node:child_process';
@@ -20,13 +20,14 @@ const staticChecks = {
   fast: ['biome format .', 'buf lint', 'oxlint'],
   integration: [...packageTypes, 'oxlint --type-aware', ...generatedCode],
   e2e: ['node scripts/turbo.mjs pkgcheck --only', programTypes, 'knip', 'node scripts/docs/api-report.ts'],
+  repeats: ['true'],
   types: [...packageTypes, programTypes],
 };
 
 const [tier, ...filters] = process.argv.slice(2);
 const script = staticChecks[tier].join(' && ');
 if (tier === 'types') process.exit(spawnSync('sh', ['-c', script], { stdio: 'inherit' }).status ?? 1);
-if (tier === 'e2e') {
+if (tier === 'e2e' || tier === 'repeats') {
   usePrograms();
   postgresPrograms(); // a download must not count against a test's timeout
 }

@@ -23,7 +23,9 @@ jobs:
           - lab -- sim raft --majority --runs 1000 --driver --seed $K8SOP_TEST_SEED
           - lab -- sim disks --runs 2000 --seed $K8SOP_TEST_SEED
           - lab -- sim runtime --runs 5000
+          - lab -- sim runtime --real --runs 100 --seed $K8SOP_TEST_SEED
           - lab -- sim runtime --kinds --runs 2000
+          - lab -- sim runtime --namespaces --runs 500 --seed $K8SOP_TEST_SEED
           - lab -- sim runtime --lists --runs 500 --seed $K8SOP_TEST_SEED
           - lab -- sim runtime --calls --runs 2000 --seed $K8SOP_TEST_SEED
           - lab -- sim writes --runs 500
@@ -38,6 +40,7 @@ jobs:
           - lab -- mutants
           - test
           - test:integration
+          - test:release -- repeats
           - test:release -- sizes
           - test:release -- starts
           - test:release -- versions

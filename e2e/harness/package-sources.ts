@@ -13,8 +13,16 @@ const usesSources: boolean =
 /** Arguments of node that come before the program. */
 export const nodeArguments: readonly string[] = usesSources ? [condition] : [];
 
+function commandArguments(folder: string, source: string, built: string): readonly string[] {
+  return [...nodeArguments, join(import.meta.dirname, '../../packages', folder, usesSources ? source : built)];
+}
+
 /** Arguments of node that run the command `k8sop`. */
-export const k8sopArguments: readonly string[] = [
-  ...nodeArguments,
-  join(import.meta.dirname, '../../packages/tools/cli/src/bin/k8sop.ts'),
-];
+export const k8sopArguments: readonly string[] = commandArguments('tools/cli', 'src/bin/k8sop.ts', 'dist/bin/k8sop.js');
+
+/** Arguments of node that run the command `k8sop-manifests`. */
+export const manifestsArguments: readonly string[] = commandArguments(
+  'builders',
+  'src/bin/k8sop-manifests.ts',
+  'dist/tools/k8sop-manifests.js',
+);

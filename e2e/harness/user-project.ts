@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { limitSeconds, run } from '../cluster/shell.ts';
 import { usePrograms } from './kubernetes-programs.ts';
-import { nodeArguments } from './package-sources.ts';
+import { k8sopArguments, manifestsArguments } from './package-sources.ts';
 
 const root = join(import.meta.dirname, '../..');
-const packageOfCommand = { k8sop: 'tools/cli', 'k8sop-manifests': 'builders' };
+const argumentsOf = { k8sop: k8sopArguments, 'k8sop-manifests': manifestsArguments };
 
 /** `k8sop deploy` does not build an image that has a digest. */
 const pinnedImage = `operator@sha256:${'1'.repeat(64)}`;
@@ -26,9 +26,8 @@ export class UserProject implements AsyncDisposable {
     await symlink(join(root, 'packages/tools/k8sop/node_modules/@k8sop'), join(folder, 'node_modules/@k8sop'));
     await writeFile(join(folder, 'package.json'), '{"type":"module"}');
     await writeFile(join(folder, 'kubeconfig'), kubeconfig, { mode: 0o600 });
-    for (const [command, name] of Object.entries(packageOfCommand)) {
-      const source = join(root, `packages/${name}/src/bin/${command}.ts`);
-      const script = `#!/bin/sh\nexec '${process.execPath}' ${nodeArguments.join(' ')} '${source}' "$@"\n`;
+    for (const [command, args] of Object.entries(argumentsOf)) {
+      const script = `#!/bin/sh\nexec '${[process.execPath, ...args].join("' '")}' "$@"\n`;
       await writeFile(join(folder, 'node_modules/.bin', command), script, { mode: 0o755 });
     }
     return new UserProject(folder);

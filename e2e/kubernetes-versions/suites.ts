@@ -8,7 +8,7 @@ export const versions = ['1.25.3', '1.29.4', '1.30.3', '1.31.4', '1.32.3', '1.33
 export const shortSetVersion = '1.30.3';
 
 /** `npm run test:e2e` repeats these files of the short set on that version, because their results depend most on the version. */
-export const repeatedInCi: string[] = ['e2e/test/server-dependent-writes.test.ts', 'e2e/test/canonical-forms.test.ts'];
+export const repeatedInCi: string[] = ['e2e/test/canonical-forms.test.ts', 'e2e/test/server-texts.test.ts'];
 
 interface Range {
   readonly from?: `1.${number}`;

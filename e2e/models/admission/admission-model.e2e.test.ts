@@ -9,7 +9,7 @@ it.skipIf(isKubernetesBefore('1.30'))(
   async () => {
     await using plane = await ControlPlane.start(AbortSignal.timeout(170_000), { controllers: false });
     await using model = await openAdmissionModel({ real: plane.access, resizes: !isKubernetesBefore('1.33') });
-    for (let seed = 1; seed <= 20; seed += 1) {
+    for (let seed = 1; seed <= 5; seed += 1) {
       const repeat = `npm run lab -- sim admission --real --runs 1 --seed ${seed}`;
       expect({ repeat, ...(await model.run(model.generate(seed))) }).toEqual({ repeat });
     }

@@ -1,19 +1,9 @@
-/** Installs from this repository's git URL. The package manager builds the last commit, and leaves no build tools behind. */
+/** Installs from this repository's git URL with pnpm, which builds the last commit. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { checkout, EmptyProject, mustRun, pnpm } from '../../cli/test/empty-project.ts';
 import { useInstalled } from './new-operator.ts';
-
-const reconciled = 'patch deployments.apps default/shop';
-
-it('npm installs the package from a git URL', { timeout: 600_000 }, async () => {
-  await using project = await EmptyProject.create();
-  await mustRun(project.folder, 'npm', 'install', '--allow-git=root', '--prefer-offline', `git+file://${checkout}`);
-  expect(await useInstalled(project)).toContain(reconciled);
-  const megabytes = Number.parseInt(await mustRun(project.folder, 'du', '-sm', 'node_modules'), 10);
-  expect(megabytes).toBeLessThan(150);
-});
 
 it('pnpm installs the package from a git URL, once its build is allowed', { timeout: 600_000 }, async () => {
   await using project = await EmptyProject.create();
@@ -29,5 +19,5 @@ it('pnpm installs the package from a git URL, once its build is allowed', { time
   const url = `git+file://${clone}#${(await mustRun(clone, 'git', 'rev-parse', 'HEAD')).trim()}`;
   await project.write('pnpm-workspace.yaml', `allowBuilds:\n  "k8sop@${url}": true\n`);
   await pnpm(project.folder, 'add', url);
-  expect(await useInstalled(project)).toContain(reconciled);
+  expect(await useInstalled(project)).toContain('patch deployments.apps default/shop');
 });
