@@ -10,5 +10,6 @@ const code = await runCommand(process.argv.slice(2), {
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
 });
-// A module may keep a timer or a connection; the work is done once both streams are flushed.
-process.stderr.write('', () => process.stdout.write('', () => process.exit(code)));
+process.exitCode = code;
+// A forced exit can deadlock with V8's background compiler, so it is only for a module that keeps a timer or a connection.
+process.stderr.write('', () => process.stdout.write('', () => setTimeout(() => process.exit(code)).unref()));
