@@ -82,7 +82,8 @@ async function snapshotOf(from: PlanOptions['from'], needs: OperatorNeeds): Prom
   if ('api' in from) {
     await using client = new HttpKubeClient({ auth: authOf(from.api) });
     const signal = new AbortController().signal;
-    return await new ClusterReader(client, { source: 'the test cluster', signal }).snapshot(needs);
+    const snapshot = await new ClusterReader(client, { source: 'the test cluster', signal }).snapshot(needs);
+    return { ...snapshot, serverVersion: undefined }; // it has the copy's features, also those beyond the version that it reports
   }
   const source = 'the list of objects';
   assertManagedFields(source, from);

@@ -1,7 +1,11 @@
 /** Plans for fields that Kubernetes 1.37 enables by default. */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Container, HorizontalPodAutoscaler, StatefulSet } from '@k8sop/builders';
 import { customResource } from '@k8sop/builders/crd';
 import { Operator } from '@k8sop/operator-core';
+import { saveSnapshot } from '@k8sop/operator-tools/plan';
 import { planUpdate } from '@k8sop/operator-tools/testing';
 import type { KubeObject } from '@k8sop/runtime';
 import { Type } from 'typebox';
@@ -49,6 +53,29 @@ it("shows a change of a StatefulSet's maxUnavailable", async () => {
 
 it.each(['50%', '100%'])('shows no change to %s on a cluster that drops maxUnavailable', async (maxUnavailable) => {
   expect(await changedFields(release({ maxUnavailable }), older)).toEqual([]);
+});
+
+it('keeps maxUnavailable in a StatefulSet that has it, beside one that has lost it', async () => {
+  const lost = JSON.parse(older).at(-1);
+  const other = { ...lost, metadata: { ...lost.metadata, name: 'other', uid: 'other', ownerReferences: [] } };
+  expect(
+    await changedFields(release({ maxUnavailable: '100%' }), JSON.stringify([...JSON.parse(current), other])),
+  ).toEqual(['unknown spec.updateStrategy.rollingUpdate.maxUnavailable']);
+});
+
+it.each([
+  ['v1.36.4', true],
+  ['v1.37.0', false],
+])('predicts for %s whether an autoscaler that scales to zero fails', async (serverVersion, fails) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'k8sop-gates-'));
+  const from = join(folder.path, 'snapshot.json');
+  await saveSnapshot(
+    from,
+    { source: 'a cluster', serverVersion, objects: JSON.parse(current), coverage: undefined },
+    { secrets: false, signal: new AbortController().signal },
+  );
+  const { findings } = await planUpdate(release({ minReplicas: 0 }), { from });
+  expect(findings.some(({ summary }) => summary.includes('before Kubernetes 1.37'))).toBe(fails);
 });
 
 it('accepts an autoscaler that scales to zero', async () => {

@@ -36,7 +36,7 @@ import { lacksSecretData, omittedValue, type Snapshot } from '../input/snapshot.
 import { type Finding, note, type Plan, planOf, pluralOf } from '../plan.ts';
 import { ChangeLog } from '../observation/change-log.ts';
 import { ClusterCopy } from './cluster-copy.ts';
-import { droppingFields } from './dropped-fields.ts';
+import { asOnOlderCluster } from './older-cluster.ts';
 import { reportingClient, reportingReads } from '../observation/observed-access.ts';
 import { OwnVersions } from '../observation/own-versions.ts';
 import { type OperatorRunOptions, runPlanned } from './planned-operator.ts';
@@ -220,8 +220,8 @@ class Simulation {
   }
 
   #runOperator({ copy, webhooks, onSynced, signal }: OperatorStart): Promise<void> {
-    const { objects } = this.#subject.snapshot;
-    const isNewer = newerFieldTest(this.#subject.snapshot);
+    const { snapshot } = this.#subject;
+    const isNewer = newerFieldTest(snapshot);
     const Client = reportingClient(
       (write) => {
         this.#monitor.noteWrite();
@@ -240,7 +240,7 @@ class Simulation {
       runPlanned(this.#subject.operator, {
         clock: this.#clock,
         logger: this.#options.logger ?? silentLogger,
-        connection: { auth: copy.operatorAuth, Client: uncopied.observeClient(droppingFields(Client, objects)) },
+        connection: { auth: copy.operatorAuth, Client: uncopied.observeClient(asOnOlderCluster(Client, snapshot)) },
         observed: (handler) => {
           const reporting = lacksData ? reportingReads(handler, (...read) => this.#noteRead(...read)) : handler;
           return this.#planningReads.observeHandler(this.#monitor.guard(uncopied.observeHandler(reporting)));
