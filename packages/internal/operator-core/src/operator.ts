@@ -442,8 +442,8 @@ export class Operator<K extends AnyKind, M extends string = '.reconcile()'> {
    * const operator = Operator.for(WebApp).reconcile(reconcile).pausable();
    *
    * @remarks
-   * Without this call, a pause that the object's condition `Paused` already shows lasts until the annotation is removed. `false` ends such
-   * a pause too.
+   * Without this call, a pause that this controller has already shown in the condition `Paused` lasts until the annotation is removed.
+   * `false` ends such a pause too.
    */
   pausable(enabled = true): this {
     return this.#with({ pausable: enabled });

@@ -37,7 +37,16 @@ async function planOf(installed: Operator<AnyKind, never>, next: Operator<AnyKin
 describe('an object with the annotation k8sop.dev/paused', () => {
   const paused = site({ annotations: { 'k8sop.dev/paused': 'restoring' } });
   const condition = { type: 'Paused', status: 'True', reason: 'PausedByAnnotation', message: '' };
-  const shown = { ...paused, status: { conditions: [{ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }] } };
+  const fieldsV1 = {
+    'f:status': { 'f:conditions': { 'k:{"type":"Paused"}': { '.': {}, 'f:reason': {}, 'f:type': {} } } },
+  };
+  const [entry] = paused.metadata.managedFields;
+  const managedFields = [entry, { ...entry, manager: 'sites.example.com', subresource: 'status', fieldsV1 }];
+  const shown = {
+    ...paused,
+    metadata: { ...paused.metadata, managedFields },
+    status: { conditions: [{ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }] },
+  };
 
   it.each([
     { release: 'without .pausable()', next: idle(), object: paused, resumes: true },
