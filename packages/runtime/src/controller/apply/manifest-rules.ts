@@ -153,7 +153,9 @@ function assertKeepValue({ desired, role }: PlacedManifest): void {
 function assertKeepsNoGrant({ desired, role }: PlacedManifest, { spec }: RuleScope): void {
   if (role !== 'child' || !isKept(desired) || mayManifestKeep(desired, spec)) return;
   const problem = `${desired.kind} ${keyTextOf(desired)} has the annotation ${keepAnnotation}: "true", so its access would outlast a prune and its owner`;
-  reject(`${problem}; omit the annotation, or apply it with { owned: false }`);
+  const fix =
+    "if you copy a user's annotations, copy only selected keys. If the access must stay, omit the annotation, and pass { owned: false }";
+  reject(`${problem}; ${fix}`);
 }
 
 function assertNoSharedName(manifest: PlacedManifest, scope: RuleScope): void {

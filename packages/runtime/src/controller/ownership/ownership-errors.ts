@@ -44,7 +44,10 @@ export function adoptionRejected(adoption: Adoption, spec: Declarations): Runtim
   const { present, owner } = adoption;
   if (isOwnerOf(present, owner)) {
     const problem = `${present.kind} ${keyTextOf(present)} is in the ownerReferences of ${owner.kind} ${keyTextOf(owner)}, so it cannot also be its child`;
-    return new RuntimeError('ADOPTION_REJECTED', `${problem}; omit it, or apply it with { owned: false }`);
+    return new RuntimeError(
+      'ADOPTION_REJECTED',
+      `${problem}; remove that reference, or apply it with { owned: false }`,
+    );
   }
   if (isReleased(present)) {
     const fix = mayManifestKeep(present, spec)
