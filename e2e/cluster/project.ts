@@ -8,7 +8,7 @@ import { onAllInOne } from '../../packages/tools/cli/src/commands/all-in-one.ts'
 import { run } from './shell.ts';
 
 /** The release whose installations this version must update, and roll back to. */
-const previousRelease = 'f1fe8ee0';
+const previousRelease = 'b90b3d1c';
 const root = resolve(import.meta.dirname, '../..');
 const operators = join(import.meta.dirname, 'operators');
 /** Samples that the current project also has, under their names. */
