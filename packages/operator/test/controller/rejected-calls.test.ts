@@ -343,6 +343,15 @@ describe('ctx.apply of the reconciled object', () => {
       passed,
     ],
     [
+      'a copy from between two changes of the status',
+      inOrder(
+        (ctx) => ctx.setStatus({ id: 'b' }),
+        (ctx) => ctx.setStatus({ id: 'c' }),
+        withStatus({ id: 'b' }),
+      ),
+      passed,
+    ],
+    [
       'the status that ctx.setStatus has stored',
       inOrder((ctx) => ctx.setStatus({ id: 'b' }), withStatus({ id: 'b' })),
       passed,

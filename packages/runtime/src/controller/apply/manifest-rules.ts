@@ -15,9 +15,11 @@
  * where a child may be.
  */
 import { assertKeysHaveValues, assertNoEmptyNames, assertNoSpreadIn } from '@k8sop/builders/internal';
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import type { SharedInformers } from '../../cache/shared-informers.ts';
 import { RuntimeError, type RuntimeErrorCode } from '../../errors.ts';
 import { assertFieldsAwaited } from '../../object/assert-awaited.ts';
+import { valueAt } from '../../object/json-pointer.ts';
 import { asJson, type JsonObject, type KubeObject } from '../../object/kube-object.ts';
 import { keyOf, keyTextOf } from '../../object/object-key.ts';
 import { isKept, keepAnnotation, refersToKind } from '../../object/owner-ref.ts';
@@ -187,7 +189,10 @@ function assertOwnStatusStored({ desired }: PlacedManifest, stored: KubeObject, 
   );
   if (isApplied === true) return;
   const sent = JSON.parse(JSON.stringify({ status })) as JsonObject; // a Date is sent as a string
-  const [ignored] = ignoredFields(sent, owner, stored);
+  // If a field has changed during the reconcile, the manifest may be an unchanged copy from in between.
+  const ignored = ignoredFields(sent, owner, stored).find(({ path }) =>
+    sameJson(valueAt(asJson(owner), path), valueAt(asJson(stored), path)),
+  );
   if (ignored === undefined) return;
   reject(
     `the API server ignored ${ignored.path.join('.')}; write the status with ctx.setStatus, and omit it from the manifest`,
