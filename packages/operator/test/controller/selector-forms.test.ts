@@ -48,6 +48,10 @@ describe.each(
     expect(specOf('tier==b, app!=web')).toContain('tier==b, app!=web');
   });
 
+  it('rejects a label that is undefined', () => {
+    expect(() => declare({ matchLabels: { env: undefined as never } })).toThrow('the label env is undefined');
+  });
+
   it('rejects labels without matchLabels', () => {
     const declaring = () => declare({ app: 'web' } as V1LabelSelector);
     expect(declaring).toThrow(`${call}: `);

@@ -22,6 +22,8 @@ interface Place {
   /** Such as `ctx.list()`. */
   readonly call: string;
   readonly kind: string;
+  /** A list finds nothing for a label that is `undefined`. A rule or an operator would cover nothing in silence. @default false */
+  readonly isList?: boolean;
 }
 
 /** `Options` with the selectors `Name` in query form. */
@@ -33,7 +35,7 @@ type WithTexts<Options, Name> = {
  * The query form of a selector. `{}` gives `''`.
  * @throws RuntimeError `OPTION_INVALID` if an object is malformed or lacks a value. A string is not parsed here.
  */
-export function selectorText(given: string | V1LabelSelector, option: string, { call, kind }: Place): string {
+export function selectorText(given: string | V1LabelSelector, option: string, { call, kind, isList }: Place): string {
   if (typeof given === 'string') return given;
   const invalid = (value: unknown, problem: string): RuntimeError =>
     new RuntimeError('OPTION_INVALID', `${call}: ${option} ${JSON.stringify(value)} is invalid: ${problem}`);
@@ -43,6 +45,9 @@ export function selectorText(given: string | V1LabelSelector, option: string, { 
   const selector = withoutBuilders(given);
   const problem = selectorProblem(selector);
   if (problem !== undefined) throw invalid(selector, problem);
+  const [unset] = Object.entries(selector.matchLabels ?? {}).find(([, value]) => value === undefined) ?? [];
+  if (unset !== undefined && isList !== true)
+    throw invalid(selector, `the label ${unset} is undefined; give it a value, or omit it`);
   const [lost] = lostLabels(given, selector, call);
   if (lost !== undefined) throw new RuntimeError('OPTION_INVALID', `${kind}: ${lostLimitMessage(lost)}`);
   return formatSelector(selector);

@@ -26,7 +26,8 @@ export function listSelection(
   if (options.watch === true && labels !== undefined) parseLabelSelector(labels); // a watch must not get a malformed one
   const ownerUid = options.owned === true ? (owner.metadata.uid ?? '') : undefined;
   if (options.namespaceSelector !== undefined) {
-    const selected = selectorText(options.namespaceSelector, 'namespaceSelector', { call, kind: kind.kind });
+    const place = { call, kind: kind.kind, isList: true };
+    const selected = selectorText(options.namespaceSelector, 'namespaceSelector', place);
     parseLabelSelector(selected);
     return { labels, ownerUid, namespaceLabels: amongOwnNamespaces(spec, selected) };
   }
