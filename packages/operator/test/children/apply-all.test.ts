@@ -149,12 +149,7 @@ describe('the error of ctx.applyAll', () => {
 });
 
 describe('a list that ctx.applyAll rejects', () => {
-  const plain = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'a', name: 'pull' } };
   it.each<[string, unknown, object?]>([
-    [
-      'manifests[0] and manifests[2] are both ConfigMap a/pull; pass each object once',
-      [copyIn('a'), copyIn('b'), plain],
-    ],
     ['manifests[1] is undefined; omit it from the list', [copyIn('b'), undefined]],
     ['the manifests are not an array', copyIn('b')],
     ['pruneDespiteFailures is not an array', [copyIn('b')], { pruneDespiteFailures: ConfigMap }],
@@ -176,6 +171,26 @@ describe('a list that ctx.applyAll rejects', () => {
 
 describe('a prune with ctx.applyAll', () => {
   const despite = (ctx: Ctx) => ctx.applyAll(copiesOf(ctx), { pruneDespiteFailures: [ConfigMap] });
+
+  it.each([
+    { second: 'two', failure: undefined },
+    { second: 'three', failure: 'ConfigMap a/pull: manifests[1] differs from manifests[0], which is the same object' },
+  ])(
+    'deletes a dropped child although the list has another twice, with "two" and $second',
+    async ({ second, failure }) => {
+      const twice = ['two', second].map((value) => copyIn('a').data('a', value));
+      const { operator, errors } = afterAnEdit((ctx) => ctx.applyAll(twice, { pruneDespiteFailures: [ConfigMap] }));
+      await using t = await testOperator(operator);
+      await createNamespaces(t, 'a', 'b');
+      await t.apply(mirror(['a', 'b']));
+      await t.until(ConfigMap, 'pull', () => true, { namespace: 'b' });
+      await t.apply(mirror(['a'], 'two'));
+      await t.untilGone(ConfigMap, 'pull', { namespace: 'b' });
+      await t.idle();
+      expect((await t.get(ConfigMap, 'pull', { namespace: 'a' }))?.data).toEqual({ a: 'two' });
+      expect(errors[0]?.errors[0].message.split(';')[0]).toBe(failure);
+    },
+  );
 
   it('reports its own error after those of the manifests', async () => {
     const { operator, errors } = mirrors(despite);

@@ -2,6 +2,7 @@
  * `ctx.applyAll`. Each manifest takes the path of `ctx.apply`, in the order of `namespace-loops.ts`. This file finds the loop of a
  * manifest, and turns the failures into one error.
  */
+import { sameJson } from '@k8sop/builders/internal/syntax';
 import { Namespace } from '@k8sop/builders/kinds';
 import type { Clock } from '../../clock.ts';
 import { RuntimeError } from '../../errors.ts';
@@ -43,6 +44,8 @@ interface Step {
   readonly manifest: Manifest;
   /** Only the kind, the name and the namespace. Undefined if the manifest is too malformed to show them. */
   target?: KubeObject;
+  /** Set if an earlier manifest gives the same object another content. */
+  conflict?: RuntimeError;
   outcome?: { readonly stored: KubeObject } | { readonly error: Error };
 }
 
@@ -112,10 +115,10 @@ export class ApplyAll {
     return `ctx.applyAll(): ${count}${skipped === 0 ? '' : ` (${skipped} skipped)`}: ${shown.join('; ')}`;
   }
 
-  /** Until its discovery, a kind counts as namespaced. @throws RuntimeError `OPTION_INVALID` for two manifests of one object */
+  /** Until its discovery, a kind counts as namespaced. A user's spec can name an object twice, so that must not stop the whole call. */
   async #identify(): Promise<void> {
     const { owner, resolver } = this.#ports;
-    const indexes = new Map<string, number>();
+    const firsts = new Map<string, { readonly index: number; readonly manifest: Manifest }>();
     for (const [index, step] of this.#steps.entries()) {
       await this.#giveWay();
       const target = unlessThrown(() => identityOf(step.manifest));
@@ -124,11 +127,12 @@ export class ApplyAll {
       if (!target.metadata.name) continue;
       const placed = placedIn(target, owner, unlessThrown(() => resolver.known(target))?.namespaced ?? true);
       const id = qualifiedName(placed);
-      if (indexes.has(id)) {
-        const both = `manifests[${indexes.get(id)}] and manifests[${index}]`;
-        reject(`${both} are both ${subjectOf(placed, index)}; pass each object once`);
+      const first = firsts.get(id);
+      if (first === undefined) firsts.set(id, { index, manifest: step.manifest });
+      else if (!sameJson(uncheckedOf(first.manifest), uncheckedOf(step.manifest))) {
+        const problem = `manifests[${index}] differs from manifests[${first.index}], which is the same object`;
+        step.conflict = new RuntimeError('OPTION_INVALID', `${problem}; pass each object once`);
       }
-      indexes.set(id, index);
     }
   }
 
@@ -154,6 +158,7 @@ export class ApplyAll {
     const { signal, apply } = this.#ports;
     signal.throwIfAborted();
     try {
+      if (step.conflict !== undefined) throw step.conflict;
       step.outcome = { stored: await apply(step.manifest) };
       return true;
     } catch (thrown) {
