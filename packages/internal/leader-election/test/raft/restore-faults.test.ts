@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { inspectDataDirectory } from '@k8sop/raft-level';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, it } from 'vitest';
+import { procedure } from '../../../../../e2e/harness/procedure.ts';
 import { tokenOf } from '../../src/lease-gate.ts';
 import { NodeGroup } from './node-group.ts';
 import { RestorableCluster } from './restorable-cluster.ts';
@@ -129,4 +130,23 @@ describe.concurrent('whatever fails', { timeout: 180_000 }, () => {
       for (const grant of cluster.grants) expect(grant).toMatchObject({ generation: 2, state: { a: 'kept' } });
     },
   );
+
+  it("no empty cluster leads with the manual's ConfigMap, after the loss of all disks", async ({ expect }) => {
+    await using cluster = await RestorableCluster.start(group.client, 3);
+    await cluster.put('a', 'saved');
+    const backup = await cluster.backup();
+    await cluster.kill(0, 1, 2);
+    await cluster.deleteConfigMap();
+    const [, record] = procedure('how-to/back-up-and-recover.md', 'create configmap').split("'");
+    await cluster.configMap.create(JSON.parse(record), AbortSignal.timeout(60_000));
+    cluster.grants.length = 0;
+    await cluster.loseMajority(0, 1, 2);
+    await cluster.logged('the majority is lost');
+
+    expect(await cluster.restore(1, backup)).toMatchObject({ code: 0 });
+
+    await cluster.formed(101, 3);
+    await cluster.nextGrant();
+    for (const grant of cluster.grants) expect(grant).toMatchObject({ generation: 101, state: { a: 'saved' } });
+  });
 });
