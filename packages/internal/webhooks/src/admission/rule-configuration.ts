@@ -34,8 +34,10 @@ export function ruleWebhooks(spec: WebhookSpec): readonly RuleWebhook[] {
     ...(namespaceSelector === undefined ? {} : { namespaceSelector }),
   };
   const rules = [...rulesOfOwnHandlers(spec), ...(spec.rules ?? [])].map((rule) => ({
-    ...rule,
-    ...((rule.namespaces ?? rule.namespaceSelector) === undefined && hasNamespace(rule.kind) ? inherited : {}),
+    ...withOwnLabels({
+      ...rule,
+      ...((rule.namespaces ?? rule.namespaceSelector) === undefined && hasNamespace(rule.kind) ? inherited : {}),
+    }),
     family: [rule.type, rule.kind.plural, groupOf(rule.kind.apiVersion), spec.name].filter(Boolean).join('.'),
   }));
   return rules.map((rule) => {
@@ -49,6 +51,16 @@ export function ruleWebhooks(spec: WebhookSpec): readonly RuleWebhook[] {
       rule.namespaceSelector === undefined && relatives.every((other) => other === rule || !mayOverlap(rule, other));
     return { ...rule, name, numberedPath, address, path: isPlain ? numberedPath : address };
   });
+}
+
+/**
+ * The API server matches a `namespaceSelector` only against the new labels of a Namespace, so the request that removes a label would skip
+ * the rule. It matches `labels` against the old ones too.
+ */
+function withOwnLabels(rule: AdmissionRule): AdmissionRule {
+  const { namespaceSelector, ...rest } = rule;
+  if (rule.kind.namespaced || namespaceSelector === undefined) return rule;
+  return { ...rest, labels: [rule.labels, namespaceSelector].filter(Boolean).join() };
 }
 
 /** Labels never separate two rules, because an update may replace the labels of one by those of the other. */

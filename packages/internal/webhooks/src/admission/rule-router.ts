@@ -42,7 +42,7 @@ export function ruleRouter<Rule extends RuleWebhook>(
     const route = async (rule: Rule): Promise<Routed<Rule> | undefined> => {
       if (rule.namespaceSelector !== undefined) {
         const name = review.namespace ?? metadata.namespace ?? 'default';
-        const found = rule.kind.namespaced ? await (read ??= getNamespace?.(name)) : review.object;
+        const found = await (read ??= getNamespace?.(name));
         if (found === undefined) throw new Error(`namespace ${name} was not found`);
         if (!parseLabelSelector(rule.namespaceSelector)(found.metadata.labels ?? {})) return undefined;
       }

@@ -122,7 +122,7 @@ function clusterRulesOf(specs: readonly WebhookSpec[], name: string, isExternal:
     );
   }
   // Under the configuration of another release, a pod evaluates the selector itself.
-  if (specs.flatMap(ruleWebhooks).some(({ kind, namespaceSelector }) => kind.namespaced && namespaceSelector))
+  if (specs.flatMap(ruleWebhooks).some(({ namespaceSelector }) => namespaceSelector))
     rules.push(new PolicyRule().coreApi().resources(['namespaces']).verbs(['get']));
   return rules;
 }
