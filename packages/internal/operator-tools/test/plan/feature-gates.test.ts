@@ -55,6 +55,19 @@ it.each(['50%', '100%'])('shows no change to %s on a cluster that drops maxUnava
   expect(await changedFields(release({ maxUnavailable }), older)).toEqual([]);
 });
 
+it('shows no change for a JSON patch of maxUnavailable on a cluster that drops it', async () => {
+  const patch = [{ op: 'add', path: '/spec/updateStrategy/rollingUpdate/maxUnavailable', value: 2 }] as const;
+  const patching = Operator.for(Shop)
+    .owns(StatefulSet, HorizontalPodAutoscaler)
+    .reconcile(async ({ client, namespace, signal }) => {
+      await client.jsonPatch(StatefulSet, { namespace, name: 'db' }, patch, { signal });
+    });
+  expect([await changedFields(patching, older), await changedFields(patching, current)]).toEqual([
+    [],
+    ['unknown spec.updateStrategy.rollingUpdate.maxUnavailable'],
+  ]);
+});
+
 it('keeps maxUnavailable in a StatefulSet that has it, beside one that has lost it', async () => {
   const lost = JSON.parse(older).at(-1);
   const other = { ...lost, metadata: { ...lost.metadata, name: 'other', uid: 'other', ownerReferences: [] } };

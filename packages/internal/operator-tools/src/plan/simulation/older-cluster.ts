@@ -11,7 +11,7 @@ import type { Snapshot } from '../input/snapshot.ts';
 type Write = [kind: ResourceKind, target: KubeObject | ObjectKey, ...rest: unknown[]];
 
 /** The position of the content among the arguments of each write. */
-const contentAt = { create: 1, apply: 1, mergePatch: 2 } as const;
+const contentAt = { create: 1, apply: 1, mergePatch: 2, jsonPatch: 2 } as const;
 const autoscalers = 'HorizontalPodAutoscaler.autoscaling';
 
 /** `Client`, without the features that the snapshot's cluster lacks. */
@@ -23,7 +23,7 @@ export function asOnOlderCluster(
   const hasGate = objects.some((object) => groupKind(object) === autoscalers && scalesToZero(object));
   const rejectsZero = Number(serverVersion.split('.')[1]) < 37 && !hasGate;
   class OlderClient extends Client {}
-  for (const verb of ['create', 'apply', 'mergePatch'] as const) {
+  for (const verb of ['create', 'apply', 'mergePatch', 'jsonPatch'] as const) {
     async function write(this: HttpKubeClient, ...args: Write): Promise<unknown> {
       const [{ apiVersion, kind }, target] = args;
       const metadata = 'metadata' in target ? target.metadata : target;
@@ -31,7 +31,7 @@ export function asOnOlderCluster(
       if (rejectsZero && groupKind(args[0]) === autoscalers && scalesToZero(args[at]))
         throw zeroRejection(metadata.name);
       const drops = dropping.has(objectId({ apiVersion, kind, metadata }));
-      const sent = drops ? args.with(at, withoutMaxUnavailable(args[at] as V1StatefulSet)) : args;
+      const sent = drops ? args.with(at, withoutMaxUnavailable(args[at])) : args;
       return await Reflect.apply(Client.prototype[verb], this, sent);
     }
     Object.defineProperty(OlderClient.prototype, verb, { value: write });
@@ -46,8 +46,11 @@ function showsDrop(object: KubeObject): boolean {
   return rollingUpdate !== undefined && rollingUpdate.maxUnavailable === undefined;
 }
 
-function withoutMaxUnavailable(set: V1StatefulSet): V1StatefulSet {
-  const copy = JSON.parse(JSON.stringify(set)) as V1StatefulSet;
+/** `content` is a StatefulSet, a merge patch or a JSON patch. */
+function withoutMaxUnavailable(content: unknown): unknown {
+  if (Array.isArray(content))
+    return content.filter(({ path }: { path: string }) => path !== '/spec/updateStrategy/rollingUpdate/maxUnavailable');
+  const copy = JSON.parse(JSON.stringify(content)) as V1StatefulSet;
   Reflect.deleteProperty(copy.spec?.updateStrategy?.rollingUpdate ?? {}, 'maxUnavailable');
   return copy;
 }
