@@ -352,6 +352,15 @@ describe('ctx.apply of the reconciled object', () => {
       passed,
     ],
     [
+      'a copy from between a change of the status and its reversal, which looks like an edit',
+      inOrder(
+        (ctx) => ctx.setStatus({ id: 'b' }),
+        (ctx) => ctx.setStatus({ id: 'a' }),
+        withStatus({ id: 'b' }),
+      ),
+      failing('ignored status.id'),
+    ],
+    [
       'the status that ctx.setStatus has stored',
       inOrder((ctx) => ctx.setStatus({ id: 'b' }), withStatus({ id: 'b' })),
       passed,
