@@ -81,6 +81,8 @@ it('selects the same objects in ctx.list with both forms of each option', async 
     { labels: { matchLabels: { page: 'home' } }, namespaceSelector: 'team=shop', watch: true },
     { selector: 'page!=cart', labels: { matchExpressions: [{ key: 'page', operator: 'Exists' }] }, namespace: 'shop' },
     { namespaceSelector: 'team in shop' },
+    { namespaceSelector: '' },
+    { selector: '' },
   ];
   const found = Promise.withResolvers<unknown>();
   const operator = Operator.for(Site).reconcile(async (ctx) => {
@@ -99,5 +101,7 @@ it('selects the same objects in ctx.list with both forms of each option', async 
     'shop/home',
     'shop/home',
     expect.stringContaining('"team in shop" is invalid'),
+    expect.stringContaining('to select all, pass {}'),
+    expect.stringContaining('to select all, pass {}'),
   ]);
 });

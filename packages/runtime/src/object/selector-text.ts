@@ -36,9 +36,13 @@ type WithTexts<Options, Name> = {
  * @throws RuntimeError `OPTION_INVALID` if an object is malformed or lacks a value. A string is not parsed here.
  */
 export function selectorText(given: string | V1LabelSelector, option: string, { call, kind, isList }: Place): string {
-  if (typeof given === 'string') return given;
   const invalid = (value: unknown, problem: string): RuntimeError =>
     new RuntimeError('OPTION_INVALID', `${call}: ${option} ${JSON.stringify(value)} is invalid: ${problem}`);
+  if (typeof given === 'string') {
+    // An unset value of a spec must not widen a list.
+    if (isList === true && given === '') throw invalid(given, 'to select all, pass {}');
+    return given;
+  }
   if (!isObject(given as unknown))
     throw invalid(given, "pass a string such as 'app=web', or an object with matchLabels or matchExpressions");
   assertNoSpreadIn(given);

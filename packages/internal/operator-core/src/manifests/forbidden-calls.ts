@@ -95,7 +95,7 @@ function missingFor(caller: DeployedSpec, specs: readonly DeployedSpec[], call: 
       return `${deletable} for a child, or else ${[uses('delete'), 'the option { owned: false }'].filter(Boolean).join(' and ')}`;
     case 'list': {
       const verbs = isWatched ? watchVerbs : (['list'] as const);
-      const selectsNamespaces = ![undefined, 'undefined', '{}', ''].includes(options?.['namespaceSelector']);
+      const selectsNamespaces = ![undefined, 'undefined', '{}'].includes(options?.['namespaceSelector']);
       const ofNamespaces = selectsNamespaces ? usesOf(Namespace, verbs) : undefined;
       return `${uses(...verbs) ?? ''}${ofNamespaces ?? ''}` || undefined;
     }

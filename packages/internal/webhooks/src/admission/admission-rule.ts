@@ -160,7 +160,7 @@ export function admissionRule(
     check(
       name,
       rest[name] === undefined || isSelector(rest[name]),
-      "must be a selector without < and >, as in 'app=web'",
+      "must be a selector that is not empty and has no < or >, as in 'app=web'",
     );
   }
   for (const name of ['namespaces', 'namespaceSelector'] as const) {
