@@ -1,4 +1,4 @@
-/** Finds, selects and runs the scenarios. Each file of `scenarios/` exports `scenarios`. */
+/** Finds, selects and runs the scenarios. Each module of `scenarios/` exports `scenarios`. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
@@ -36,7 +36,7 @@ export interface Results {
  */
 export async function selectScenarios(words: readonly string[], hasOwnNodes: boolean): Promise<readonly Scenario[]> {
   const folder = join(import.meta.dirname, 'scenarios');
-  const files = (await readdir(folder)).sort();
+  const files = (await readdir(folder)).filter((file) => file.endsWith('.ts')).sort();
   const modules = await Promise.all(
     files.map((file) => import(join(folder, file)) as Promise<{ scenarios: readonly Scenario[] }>),
   );
