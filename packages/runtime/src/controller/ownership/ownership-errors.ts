@@ -21,7 +21,7 @@ interface Adoption {
   readonly fieldManager: string;
 }
 
-type Declarations = Pick<ControllerSpec, 'ownedGroups'>;
+type Declarations = Pick<ControllerSpec, 'ownedGroups' | 'usedGroups'>;
 
 export function ownerTaken(present: KubeObject, holder: Holder, mayWrite: boolean, spec: Declarations): RuntimeError {
   const shared = mayWrite ? 'apply it with { owned: false }' : 'let every owner apply it with { owned: false }';
