@@ -40,7 +40,7 @@ export function selectorText(given: string | V1LabelSelector, option: string, { 
     new RuntimeError('OPTION_INVALID', `${call}: ${option} ${JSON.stringify(value)} is invalid: ${problem}`);
   if (typeof given === 'string') {
     // An unset value of a spec must not widen a list.
-    if (isList === true && given === '') throw invalid(given, 'to select all, pass {}');
+    if (isList === true && given.trim() === '') throw invalid(given, 'to select all, pass {}');
     return given;
   }
   if (!isObject(given as unknown))
