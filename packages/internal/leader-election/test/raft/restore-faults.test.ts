@@ -137,7 +137,7 @@ describe.concurrent('whatever fails', { timeout: 180_000 }, () => {
     const backup = await cluster.backup();
     await cluster.kill(0, 1, 2);
     await cluster.deleteConfigMap();
-    const [, record] = procedure('how-to/back-up-and-recover.md', 'create configmap').split("'");
+    const [, record = ''] = procedure('how-to/back-up-and-recover.md', 'create configmap').split("'");
     await cluster.configMap.create(JSON.parse(record), AbortSignal.timeout(60_000));
     cluster.grants.length = 0;
     await cluster.loseMajority(0, 1, 2);

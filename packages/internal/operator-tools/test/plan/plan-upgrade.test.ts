@@ -40,8 +40,8 @@ describe('an object with the annotation k8sop.dev/paused', () => {
   const fieldsV1 = {
     'f:status': { 'f:conditions': { 'k:{"type":"Paused"}': { '.': {}, 'f:reason': {}, 'f:type': {} } } },
   };
-  const [entry] = paused.metadata.managedFields;
-  const managedFields = [entry, { ...entry, manager: 'sites.example.com', subresource: 'status', fieldsV1 }];
+  const entry = { operation: 'Apply', apiVersion: Site.apiVersion, fieldsType: 'FieldsV1' } as const;
+  const managedFields = [{ ...entry, manager: 'sites.example.com', subresource: 'status', fieldsV1 }];
   const shown = {
     ...paused,
     metadata: { ...paused.metadata, managedFields },
